@@ -82,4 +82,9 @@ if alone
 endif
 if tested
   subdir('tests')
+  foreach app, _ : {'shared': []} + applications
+    if app in included_apps + 'shared' and fs.exists('actors' / app / 'tests/meson.build')
+      subdir('actors' / app / 'tests')
+    endif
+  endforeach
 endif

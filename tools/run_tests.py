@@ -15,7 +15,7 @@ from dataclasses import dataclass, replace
 
 sys.dont_write_bytecode = True
 from builds import BUILDS, ROOT, BuildError, build_environment, unit_times
-from testing.applications import read_applications
+from testing.applications import read_applications, tests_of_applications
 from testing.builder import END_WITH_PARENT, Builder
 from testing.groups import SUITE, Group, Test, read_groups, read_tests, table_errors
 from testing.line_coverage import check_coverage, reset_counters
@@ -95,16 +95,10 @@ def configured_tests(name: str, report: Report) -> list[Test]:
         raise BuildError(f"meson could not update {build.folder.name}/:\n{refreshed.stdout[-2000:]}")
     tests = read_tests(build.folder)
     errors = [f"{TABLE}: {error}" for error in table_errors(GROUPS, name, tests)]
-    if name == "default":
-        errors += [error for app in APPLICATIONS.values() for error in app.list_errors(tests)]
     for error in errors:
         say(error)
         report.fail(error)
     return tests
-
-
-def tests_of_applications(names: list[str], tests: list[Test]) -> list[Test]:
-    return [test for test in tests if not names or any(APPLICATIONS[name].has(test) for name in names)]
 
 
 def request_plan(group: Group, tests: list[Test], already_passed: dict[str, Cases], builder: Builder) -> Plan:

@@ -1,16 +1,21 @@
 # Real processes with real clients, side by side (ports.py) but for those that measure.
 bv_earlier = executable('bv_earlier', 'earlier_version.cpp', objects: bv.extract_all_objects(recursive: false),
   include_directories: root_inc, dependencies: [own_dep, jemalloc_dep])
-e2e_environment = environment({'BV_BINARY': bv.full_path(), 'BV_EARLIER_BINARY': bv_earlier.full_path(),
-  'PYTHONDONTWRITEBYTECODE': '1', 'BV_CUT_MESSAGES': '20000'})  # started by hand, cut_messages_test.py sends all 100,000
+e2e_environment = {'BV_BINARY': bv.full_path(), 'BV_EARLIER_BINARY': bv_earlier.full_path(),
+  'PYTHONPATH': meson.current_source_dir(), 'PYTHONDONTWRITEBYTECODE': '1',
+  'BV_CUT_MESSAGES': '20000'}  # started by hand, cut_messages_test.py sends all 100,000
+e2e_test = {'env': e2e_environment, 'depends': bv}
+debian_python = find_program('/usr/bin/python3')  # it has Debian's libraries, whichever Python comes first in PATH
+# These need no application, so every build has them.
+bare_tests = []
 # What some runs leave out: what only measures, what has one thread, what takes minutes to do the same many times, and what looks at answers alone, on ways
 # through the node that others take as well.
-extra_suites = {'description_test': ['answers'], 'released_test': ['answers'], 'contracts_test': ['answers'], 'shop_test': ['answers'], 'trade_test': ['answers'], 'week_of_a_shop_test': ['answers'],
+extra_suites = {'description_test': ['answers'], 'released_test': ['answers'], 'contracts_test': ['answers'],
   'bench_test': ['bench'], 'sim_test': ['one-thread'], 'explore_test': ['one-thread'], 'record_test': ['one-thread'],
-  'backup_cut_rounds': ['rounds'], 'devices_simulate_test': ['answers'], 'manual_test': ['answers'], 'rest_guide_test': ['answers'], 'released_backups_test': ['answers'],
-  'crash_rounds': ['rounds'], 'transfer_rounds': ['rounds'], 'chaos_test': ['rounds', 'long-rounds'],
+  'backup_cut_rounds': ['rounds'], 'manual_test': ['answers'], 'rest_guide_test': ['answers'], 'released_backups_test': ['answers'],
+  'chaos_test': ['rounds', 'long-rounds'],
   'chaos_policy_test': ['rounds', 'long-rounds'],
-  'telemetry_kills_test': ['rounds', 'long-rounds'], 's3_backup_test': ['rounds'], 'region_test': ['rounds'],
+  's3_backup_test': ['rounds'], 'region_test': ['rounds'],
   'region_follower_test': ['rounds', 'long-rounds'], 'region_operations_test': ['rounds', 'long-rounds'],
   'region_privacy_test': ['rounds', 'long-rounds'],
   'cluster_backup_test': ['rounds', 'long-rounds'], 'year_of_a_cluster_test': ['rounds', 'long-rounds']}
@@ -26,53 +31,37 @@ foreach name, seconds : {
   'changed_rules_test': 300,
   'chaos_policy_test': 600,
   'chaos_test': 600,
-  'chat_test': 120,
   'client_test': 120,
   'cluster_backup_test': 600,
   'cluster_restart_test': 600,
   'cluster_test': 600,
   'contracts_test': 120,
-  'crash_rounds': 600,
   'credential_lifetime_test': 300,
   'cut_messages_test': 240,
-  'day_end_test': 180,
   'description_test': 400,
-  'device_certificates_test': 120,
-  'devices_test': 120,
-  'devices_simulate_test': 180,
   'disk_full_test': 600,
   'encryption_test': 240,
-  'experiments_test': 180,
   'explore_test': 600,
-  'feed_test': 120,
   'flight_test': 240,
-  'fraud_test': 180,
   'health_test': 300,
   'http_test': 240,
   'inspection_test': 300,
   'kept_test': 300,
   'listeners_test': 180,
   'links_under_load_test': 600,
-  'live_sales_test': 120,
   'lua_domain_test': 400,
   'lua_workflow_test': 240,
   'manual_test': 300,
   'members_test': 480,
   'metrics_test': 180,
-  'models_test': 180,
   'schedules_test': 120,
   'node_test': 300,
   'own_writes_test': 300,
-  'payments_test': 180,
   'people_test': 300,
-  'privacy_shared_test': 180,
   'privacy_test': 300,
-  'probe_test': 120,
   'public_traffic_test': 180,
   'read_models_test': 300,
-  'recommendations_test': 120,
   'record_test': 300,
-  'region_apps_test': 600,
   'region_follower_test': 600,
   'region_operations_test': 600,
   'region_privacy_test': 300,
@@ -87,36 +76,36 @@ foreach name, seconds : {
   'saga_faults_test': 300,
   'services_test': 300,
   'saga_timeline_test': 300,
-  'shop_test': 180,
   'sim_test': 900,
-  'telemetry_kills_test': 600,
-  'telemetry_test': 180,
   'terminal_test': 120,
   'tls_test': 180,
   'trace_spans_test': 240,
-  'trade_test': 300,
-  'transfer_rounds': 600,
   'upcasting_and_deletion_test': 120,
   'upgrade_test': 300,
   'vault_test': 180,
   'websocket_test': 180,
-  'week_of_a_shop_test': 300,
   'year_of_a_cluster_test': 600,
 }
-  test('e2e ' + name, python, args: files(name + '.py'), suite: ['e2e'] + extra_suites.get(name, []), env: e2e_environment, depends: [bv, bv_earlier],
-    is_parallel: name not in runs_alone, timeout: seconds)
+  if has_all_apps or name in bare_tests
+    test('e2e ' + name, python, args: files(name + '.py'), suite: ['e2e'] + extra_suites.get(name, []) + (name in bare_tests ? ['bare'] : []),
+      env: e2e_environment, depends: [bv, bv_earlier], is_parallel: name not in runs_alone, timeout: seconds)
+  endif
 endforeach
-test('e2e s3_seaweedfs_test', python, args: files('s3_seaweedfs_test.py'), suite: 'conda', env: e2e_environment, depends: bv, timeout: 900)
-subdir('apps')
 subdir('mqtt')
 # What it walks, the node itself tells.
 contract_elements = executable('contract_elements', 'contract_elements.cpp', include_directories: root_inc, dependencies: [client_dep, typed_dep, boost_dep])
+walk_environment = e2e_environment + {'BV_CONTRACT_ELEMENTS': contract_elements.full_path()}
 foreach name, suites : {'door_test': ['e2e'], 'access_test': ['e2e', 'answers'], 'checked_walk_test': ['e2e', 'answers'],
     'membership_test': ['e2e'], 'saga_signals_test': ['e2e', 'answers'], 'trace_propagation_test': ['e2e']}
-  test('e2e ' + name, python, args: files(name + '.py'), suite: suites, depends: [bv, contract_elements],
-    timeout: name == 'checked_walk_test' ? 1500 : 480,
-    env: {'BV_BINARY': bv.full_path(), 'BV_CONTRACT_ELEMENTS': contract_elements.full_path(), 'PYTHONDONTWRITEBYTECODE': '1'})
+  if has_all_apps or name in bare_tests
+    test('e2e ' + name, python, args: files(name + '.py'), suite: suites + (name in bare_tests ? ['bare'] : []), env: walk_environment,
+      depends: [bv, contract_elements], timeout: name == 'checked_walk_test' ? 1500 : 480)
+  endif
 endforeach
+
+if not has_all_apps
+  subdir_done()
+endif
 test('e2e rpc_test', executable('rpc_e2e_test', 'rpc_test.cpp', dependencies: [test_dep, client_dep, own_dep]),
   suite: 'e2e', env: e2e_environment, depends: bv, timeout: 120)
 # Its library would need the sanitizers' own beside it.
@@ -125,6 +114,8 @@ if get_option('b_sanitize') == 'none'
   test('e2e client_library_test', python, args: files('client_library_test.py'), suite: ['e2e', 'answers'], env: e2e_environment,
     depends: installed, timeout: 300)
 endif
+test('e2e s3_seaweedfs_test', python, args: files('s3_seaweedfs_test.py'), suite: 'conda', env: e2e_environment, depends: bv, timeout: 900)
+subdir('apps')
 subdir('bikes')
 subdir('counts')
 test('e2e tutorial_test', python, args: files('tutorial_test.py'), suite: 'tutorial',

@@ -3,9 +3,16 @@ import re
 import subprocess
 
 from bv_node import ROOT, Node, eventually
-from payments_test import nothing_is_behind
 
 BLOCK = re.compile(r"^```sh\n(.*?)^```\n(?:```text\n(.*?)^```$)?", re.M | re.S)
+
+
+def nothing_is_behind(node):
+    """Read models and subscriptions have followed the log, and no saga waits for anything but people."""
+    metrics = node.request("GET", "/metrics").body.decode()
+    lags = re.findall(r"^bv_(?:projection|subscription)_lag_events\{.*\} (\d+)$", metrics, re.M)
+    running = node.request("GET", "/api/sagas?status=running&limit=100").json
+    return lags and not any(map(int, lags)) and not running["lag"] and all(one["definition"] == "pay-when-approved" for one in running["items"])
 
 
 def follow_page(node: Node, name: str) -> int:

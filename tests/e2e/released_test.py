@@ -7,7 +7,7 @@ import tarfile
 import unittest
 
 from bv_node import ROOT, Node, binary, eventually, temporary_folder
-from payments_test import nothing_is_behind
+from page_blocks import nothing_is_behind
 from stored_data import difference, events_of
 
 RELEASED = sorted((ROOT / "tests" / "released").glob("*/*.tar.xz"))

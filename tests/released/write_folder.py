@@ -14,7 +14,7 @@ from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "e2e"))
 from bv_node import Node, eventually, temporary_folder  # noqa: E402
-from payments_test import nothing_is_behind  # noqa: E402
+from page_blocks import nothing_is_behind  # noqa: E402
 from stored_data import events_of  # noqa: E402
 
 HERE = Path(__file__).resolve().parent

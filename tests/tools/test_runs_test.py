@@ -20,7 +20,6 @@ GROUP = '[{0}]\nabout = ""\nbuild = "{0}"\ntests = ["suite:actors/*", "suite:e2e
 PROJECT = {
     ".gitignore": "/build*/\n/control/\n",
     "actors/chat/app.cpp": "",
-    "actors/chat/tests.txt": "# a comment\nweb ch*\n",
     "actors/feed/app.cpp": "",
     "actors/shared/meson.build": "",
     "control/started": "",
@@ -33,7 +32,7 @@ if meson.project_build_root().endswith('coverage')
   add_languages('cpp', native: false)
   program = executable('program', 'runtime/main.cpp')
 endif
-foreach name, suite : {'chat': 'actors/chat', 'feed': 'actors/feed', 'web chat': 'e2e'}
+foreach name, suite : {'chat': 'actors/chat', 'feed': 'actors/feed', 'web chat': ['e2e', 'app/chat']}
   built = custom_target(output: name.underscorify() + '.built', command: ['touch', '@OUTPUT@'])
   test(name, find_program('sh'), args: [files('test.sh'), name, program], suite: suite, depends: built, timeout: 120)
 endforeach
@@ -102,11 +101,6 @@ class applications_test(project_case):
 
     def test_several_applications_run_within_the_group(self) -> None:
         self.assertEqual(self.run_tests("--app", "chat", "--app", "feed", "--without", "e2e"), ["chat", "feed"])
-
-    def test_a_listed_name_that_matches_no_test_fails_the_run(self) -> None:
-        self.write("actors/feed/tests.txt", "web feed\n")
-        self.run_tests("--list", status=1)
-        self.assertIn("actors/feed/tests.txt: 'web feed' matches no test", self.output)
 
     def test_a_usage_error_installs_nothing(self) -> None:
         self.command = [str(self.root / "tools/test")]

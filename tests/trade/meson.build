@@ -1,6 +1,5 @@
-# A shop as its merchant meets it: real nodes, and other people's programs on the other side.
-subdir('catalogue')
+# Real nodes that send to third-party programs.
 subdir('notifications')
-subdir('providers')
-subdir('soap')
-subdir('webhooks')
+if has_all_apps
+  subdir('webhooks')
+endif

@@ -22,6 +22,9 @@ def main() -> int:
         (tree / HARNESS).parent.mkdir(parents=True)
         shutil.copy(ROOT / HARNESS, tree / HARNESS)
         (tree / "tests/node_modules").symlink_to(modules)
+        for tests in ROOT.glob("actors/*/tests/web"):
+            shutil.copytree(tests, tree / tests.relative_to(ROOT))
+            (tree / tests.relative_to(ROOT)).with_name("node_modules").symlink_to(modules)
         shutil.copytree(ROOT / DASHBOARDS, tree / DASHBOARDS)
         shutil.copytree(ROOT / K6_SCRIPTS, tree / K6_SCRIPTS)
         (tree / "deploy/node_modules").symlink_to(grafana_modules)

@@ -4,8 +4,10 @@ test('notifications formats', executable('notifications_formats_test', '../../pr
 
 # Debian's Python is the one that has aiosmtpd.
 push_modules = custom_target('push_modules', kwargs: npm_modules, input: ['package.json', 'package-lock.json'])
-foreach name, suites : {'letters_test': ['e2e', 'answers'], 'sending_test': ['e2e'], 'outside_services_test': ['e2e']}
-  test('notifications ' + name, find_program('/usr/bin/python3'), args: files(name + '.py'), suite: suites, depends: [bv, push_modules], timeout: 400,
-    env: {'BV_BINARY': bv.full_path(), 'PYTHONDONTWRITEBYTECODE': '1', 'PYTHONPATH': meson.project_source_root() / 'tests/e2e',
-          'NODE_MODULES': meson.current_build_dir() / 'node_modules'})
+notifications_test = {'depends': [bv, push_modules], 'timeout': 400, 'env': e2e_environment + {
+  'PYTHONPATH': e2e_environment['PYTHONPATH'] + ':' + meson.current_source_dir(), 'NODE_MODULES': meson.current_build_dir() / 'node_modules'}}
+foreach name, suites : {'sending_test': ['e2e'], 'outside_services_test': ['e2e']}
+  if has_all_apps or 'bare' in suites
+    test('notifications ' + name, debian_python, args: files(name + '.py'), suite: suites, kwargs: notifications_test)
+  endif
 endforeach

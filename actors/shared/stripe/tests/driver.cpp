@@ -14,9 +14,9 @@
 #include <future>
 #include <iostream>
 
+#include "actors/shared/processor/calls.hpp"
 #include "actors/shared/stripe/provider.hpp"
 #include "actors/shared/stripe/settings.hpp"
-#include "actors/shared/processor/calls.hpp"
 
 int main(int count, char** arguments) {
   using namespace bv;

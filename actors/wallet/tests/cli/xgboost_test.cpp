@@ -1,4 +1,4 @@
-// tests/models/xgboost_test.py compares with the real library.
+// actors/shared/tests/e2e/xgboost_test.py compares with the real library.
 #include "actors/wallet/cli/model/xgboost.hpp"
 
 #include <doctest/doctest.h>

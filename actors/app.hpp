@@ -8,6 +8,8 @@
 
 namespace bv {
 
+class subcommand_registry;
+
 /// What `[node] apps` switches on under one name. actors/NAME/app.cpp defines it as `bv::apps::NAME()`.
 struct app {
   /// The applications that are switched on with this one.
@@ -18,8 +20,10 @@ struct app {
   std::vector<edge::protocol> protocols = {};
   /// Each is called for each built-in domain, so that the application can add to it.
   std::vector<void (*)(domain&)> extensions = {};
-  /// Its sagas call the payment processor, so it needs the payment providers of actors/shared.
-  bool takes_payments = false;
+  /// Its sagas call the primary service: the external service that the program supplies to all domains.
+  bool calls_primary_service = false;
+  /// Each adds subcommands to the program, also if the application is off. See <bitvelocity/command.hpp>.
+  std::vector<void (*)(subcommand_registry&)> commands = {};
 };
 
 }  // namespace bv

@@ -117,6 +117,7 @@ foreach protocol : protocols
   endif
 endforeach
 configure_file(output: 'protocol_names.inc', input: 'protocol_names.inc.in', configuration: {'protocols': spoken})
+subdir('command_line')
 
 client_needs = [schema_dep, capnp_rpc_dep, kj_tls_dep, openssl_dep, threads_dep]
 client_dep = declare_dependency(sources: rpc_schema[0], dependencies: client_needs,

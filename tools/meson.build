@@ -12,9 +12,6 @@ if alone
     subdir('chaos')
   endif
   subdir('bench')
-  if 'devices' in included_apps
-    subdir('cli/devices')
-  endif
   subdir('cli/new')
   subdir('cli/bv/own')
   if get_option('b_sanitize') == 'thread'

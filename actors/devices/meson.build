@@ -18,5 +18,6 @@ sim_sources = files(
 )
 scenarios = files('scenarios/device_alerts.toml', 'scenarios/device_twins.toml', 'scenarios/shelf_sensors.toml',
   'scenarios/alert_without_points.toml')
-tests = files('tests/anomaly_detector_test.cpp', 'tests/twin_document_test.cpp')
+tests = files('tests/anomaly_detector_test.cpp', 'tests/twin_document_test.cpp', 'tests/cli/simulated_device_test.cpp')
 saga_tests = files('tests/sagas/fleet_test.cpp')
+subdir('cli')

@@ -1,5 +1,6 @@
 #include "actors/app.hpp"
 
+#include "actors/shop/cli/subcommands.hpp"
 #include "actors/shop/letters/reactions.hpp"
 
 namespace bv::apps {
@@ -9,7 +10,8 @@ app shop() {
   return {.required = {"wallet"},
           .domains = {"commerce", "catalogue", "bv_storefront", "bv_experiments", "bv_analytics", "bv_closing",
                       "bv_recommendations", "bv_support"},
-          .extensions = {notifications::add_order_letters}};
+          .extensions = {notifications::add_order_letters},
+          .commands = {tools::add_catalog_commands, tools::add_probe}};
 }
 
 }  // namespace bv::apps

@@ -6,3 +6,4 @@ libraries = {
 }
 hot_libraries = ['commerce']
 adapter_sources += files('letters/order_letter.cpp', 'letters/reactions.cpp', 'letters/words.cpp')
+subdir('cli')

@@ -19,7 +19,9 @@ scenarios = files('scenarios/barcode_at_every_write.toml', 'scenarios/barcode_pa
   'scenarios/restore_and_continue.toml', 'scenarios/delivery_changes_hands.toml', 'scenarios/leader_returns.toml',
   'scenarios/region_fails_back.toml')
 tests = files('tests/account_names_test.cpp', 'tests/audit_test.cpp', 'tests/barcodes_test.cpp', 'tests/ledger_properties_test.cpp',
-  'tests/settlement_test.cpp', 'tests/statements_test.cpp', 'tests/wallet_limits_test.cpp')
+  'tests/settlement_test.cpp', 'tests/statements_test.cpp', 'tests/wallet_limits_test.cpp',
+  'tests/cli/ledger_commands_test.cpp', 'tests/cli/training_test.cpp', 'tests/cli/xgboost_test.cpp')
 saga_tests = files('tests/sagas/payments_domain_test.cpp', 'tests/sagas/sagas_test.cpp')
 sim_tests = files('tests/sim/books_balance_test.cpp')
 needs = [zint_dep, dependency('libpng')]
+subdir('cli')

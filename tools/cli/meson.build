@@ -5,9 +5,6 @@ subdir('admin')
 subdir('region')
 subdir('sim')
 subdir('client')
-if 'wallet' in included_apps
-  subdir('model')
-endif
 subdir('analytics')
 subdir('handler_sdk')
 subdir('bv')

@@ -1,14 +1,10 @@
-#include "actors/devices/cli/devices_command.hpp"
-
-#include <CLI/CLI.hpp>
+#include <bitvelocity/command.hpp>
 #include <memory>
 
 #include "actors/devices/cli/simulated_device.hpp"
 #include "actors/devices/cli/simulation.hpp"
+#include "actors/devices/cli/subcommands.hpp"
 #include "base/config/texts.hpp"
-#include "protocols/command_line/above_zero.hpp"
-#include "protocols/command_line/exit_codes.hpp"
-#include "tools/cli/bv/one_shot.hpp"
 
 namespace bv::tools {
 namespace {
@@ -39,8 +35,8 @@ void add_duration_option(CLI::App& command, const std::string& name, Target& tar
 
 }  // namespace
 
-void add_devices_commands(CLI::App& app, invocation& call) {
-  auto* group = app.add_subcommand("devices", "Simulate devices");
+void add_devices_commands(subcommand_registry& registry) {
+  auto* group = registry.root().add_subcommand("devices", "Simulate devices");
   group->require_subcommand(1);
   auto* simulate = group->add_subcommand(
       "simulate",
@@ -73,10 +69,10 @@ void add_devices_commands(CLI::App& app, invocation& call) {
   add_duration_option(*simulate, "--retry-for", options->api.retry_for,
                       "Exit with code 1 if the node is unavailable for this long; default: 5m");
   simulate->add_flag("--json", *as_json, "Print the totals as JSON");
-  simulate->callback([options, as_json, &call] {
+  simulate->callback([options, as_json, &registry] {
     if (!options->shelf_sku.empty() && options->count <= devices::shelf_index)
       throw CLI::ValidationError("--shelf-sku", "the fourth device is the shelf, so --count must be at least 4");
-    call.run = [options, as_json] { return run_devices_simulate(*options, *as_json); };
+    registry.run_after_parsing([options, as_json] { return run_devices_simulate(*options, *as_json); });
   });
 }
 

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <bitvelocity/command.hpp>
 #include <boost/json/object.hpp>
 #include <chrono>
 #include <functional>
@@ -8,7 +9,6 @@
 #include <string_view>
 
 #include "base/result.hpp"
-#include "protocols/command_line/interruption.hpp"
 #include "protocols/http_client/connection.hpp"
 
 namespace bv::tools::devices {

@@ -1,4 +1,4 @@
-# Versioned models that decisions score with. tools/cli/model trains and imports them.
+# Versioned models that decisions score with. actors/wallet/cli/model trains and imports them.
 aggregates = ['model']
 subdir('contracts')
 

@@ -1,22 +1,19 @@
-#include "actors/shop/cli/catalog_command.hpp"
-
-#include <CLI/CLI.hpp>
+#include <bitvelocity/command.hpp>
 #include <memory>
 
 #include "actors/shop/cli/catalog_commands.hpp"
-#include "tools/cli/bv/one_shot.hpp"
+#include "actors/shop/cli/subcommands.hpp"
 
 namespace bv::tools {
 namespace {
 
-void add_import(CLI::App& catalog, invocation& call) {
+void add_import(CLI::App& catalog, subcommand_registry& registry) {
   const auto asked = std::make_shared<catalog_import_options>();
-  auto* made = add_client(catalog, "import",
-                          "Create and update products from a CSV or NDJSON file, or a Shopify or WooCommerce export. "
-                          "Exit code 1 if lines are invalid",
-                          call, [asked](rpc::node_client& node, const client_manner& how) {
-                            return run_catalog_import(node, *asked, how);
-                          });
+  auto* made = registry.add_client(
+      catalog, "import",
+      "Create and update products from a CSV or NDJSON file, or a Shopify or WooCommerce export. "
+      "Exit code 1 if lines are invalid",
+      [asked](rpc::node_client& node, const client_manner& how) { return run_catalog_import(node, *asked, how); });
   made->add_option("file", asked->file, "The file to import")->required();
   made->add_flag("--dry-run", asked->dry_run, "List what is wrong, and change nothing");
   made->add_flag("--fetch-pictures", asked->fetch_pictures,
@@ -31,10 +28,10 @@ void add_import(CLI::App& catalog, invocation& call) {
       ->allow_extra_args(false);
 }
 
-void add_export(CLI::App& catalog, invocation& call) {
+void add_export(CLI::App& catalog, subcommand_registry& registry) {
   const auto asked = std::make_shared<catalog_export_options>();
-  auto* made = add_client(
-      catalog, "export", "Print all products in the import format", call,
+  auto* made = registry.add_client(
+      catalog, "export", "Print all products in the import format",
       [asked](rpc::node_client& node, const client_manner& how) { return run_catalog_export(node, *asked, how); });
   made->add_option("--format", asked->format, "The output format")
       ->check(CLI::IsMember({"csv", "ndjson"}))
@@ -43,10 +40,10 @@ void add_export(CLI::App& catalog, invocation& call) {
                    "Locale of the target spreadsheet: de gives semicolons and decimal commas");
 }
 
-void add_picture(CLI::App& catalog, invocation& call) {
+void add_picture(CLI::App& catalog, subcommand_registry& registry) {
   const auto asked = std::make_shared<catalog_picture_options>();
-  auto* made = add_client(
-      catalog, "picture", "Upload a picture; full-size camera images are accepted", call,
+  auto* made = registry.add_client(
+      catalog, "picture", "Upload a picture; full-size camera images are accepted",
       [asked](rpc::node_client& node, const client_manner& how) { return run_catalog_picture(node, *asked, how); });
   made->add_option("id", asked->id, "The picture ID that products refer to, such as teapot-front")->required();
   made->add_option("file", asked->file, "JPEG, PNG or WebP")->required();
@@ -55,12 +52,13 @@ void add_picture(CLI::App& catalog, invocation& call) {
 
 }  // namespace
 
-void add_catalog_commands(CLI::App& app, invocation& call) {
-  auto* catalog = app.add_subcommand("catalog", "Import and export the shop's products, and upload their pictures");
+void add_catalog_commands(subcommand_registry& registry) {
+  auto* catalog =
+      registry.root().add_subcommand("catalog", "Import and export the shop's products, and upload their pictures");
   catalog->require_subcommand(1);
-  add_import(*catalog, call);
-  add_export(*catalog, call);
-  add_picture(*catalog, call);
+  add_import(*catalog, registry);
+  add_export(*catalog, registry);
+  add_picture(*catalog, registry);
 }
 
 }  // namespace bv::tools

@@ -1,5 +1,6 @@
 #include "actors/shop/cli/catalog_commands.hpp"
 
+#include <bitvelocity/command.hpp>
 #include <boost/json.hpp>
 #include <filesystem>
 #include <fstream>
@@ -12,7 +13,6 @@
 #include "base/hash.hpp"
 #include "base/schema/json/json.hpp"
 #include "base/text/byte_order_mark.hpp"
-#include "protocols/rpc/waiting.hpp"
 
 namespace bv::tools {
 namespace {
@@ -49,27 +49,13 @@ struct entity_at {
         },
         how.timeout);
   }
-  result<typename Contract::state_type> look() const {
-    BV_ASSIGN(const auto seen,
-              rpc::answer_to<runtime::entity_view>(
-                  [&](auto answer) { node.entities().view({.entity = key}, std::move(answer)); }, how.timeout));
-    typename Contract::state_type state;
-    BV_TRY(Contract::decode(seen.state, state));
-    return state;
-  }
+  result<typename Contract::state_type> look() const { return fetch_state<Contract>(node, how, key.id()); }
 };
 
 template <class Page, class Query, class See>
 result<void> each_item(rpc::node_client& node, Query query, const client_manner& how, See see) {
   do {
-    BV_ASSIGN(const auto answer, rpc::answer_to<bytes>(
-                                     [&](auto told) {
-                                       node.ask_query(how.query_tenant, contract_of(query).name(), encode(query),
-                                                      std::move(told));
-                                     },
-                                     how.timeout));
-    Page page;
-    BV_TRY(decode(answer, page));
+    BV_ASSIGN(auto page, send_query<Page>(node, how, query));
     for (auto& one : page.items) BV_TRY(see(one));
     query.cursor = page.next_cursor;
   } while (query.cursor);

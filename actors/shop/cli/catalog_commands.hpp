@@ -1,10 +1,8 @@
 #pragma once
 
+#include <bitvelocity/command.hpp>
 #include <string>
 #include <vector>
-
-#include "protocols/command_line/manner.hpp"
-#include "protocols/rpc/node_client.hpp"
 
 namespace bv::tools {
 

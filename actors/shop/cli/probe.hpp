@@ -1,9 +1,9 @@
 #pragma once
 
+#include <bitvelocity/command.hpp>
 #include <string>
 
 #include "base/result.hpp"
-#include "protocols/command_line/manner.hpp"
 
 namespace bv::tools {
 

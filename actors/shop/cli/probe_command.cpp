@@ -1,12 +1,8 @@
-#include "actors/shop/cli/probe_command.hpp"
-
-#include <CLI/CLI.hpp>
+#include <bitvelocity/command.hpp>
 #include <memory>
 
 #include "actors/shop/cli/probe.hpp"
-#include "protocols/command_line/above_zero.hpp"
-#include "protocols/command_line/exit_codes.hpp"
-#include "tools/cli/bv/one_shot.hpp"
+#include "actors/shop/cli/subcommands.hpp"
 
 namespace bv::tools {
 namespace {
@@ -20,10 +16,10 @@ int run_probe_command(const probe_options& options, bool as_json) {
 
 }  // namespace
 
-void add_probe(CLI::App& app, invocation& call) {
+void add_probe(subcommand_registry& registry) {
   const auto options = std::make_shared<probe_options>();
   const auto as_json = std::make_shared<bool>();
-  auto* probe = app.add_subcommand(
+  auto* probe = registry.root().add_subcommand(
       "probe",
       "Run a synthetic shop transaction that changes neither sales figures nor stock. Exit code 1 if it fails");
   probe->add_option("--url", options->url, "The HTTP address of a node or load balancer")->capture_default_str();
@@ -40,8 +36,9 @@ void add_probe(CLI::App& app, invocation& call) {
       ->capture_default_str();
   auto* json = probe->add_flag("--json", *as_json, "Print the report as one JSON object");
   probe->add_flag("--prometheus", options->prints_metrics, "Print the report as Prometheus metrics")->excludes(json);
-  probe->callback(
-      [options, as_json, &call] { call.run = [options, as_json] { return run_probe_command(*options, *as_json); }; });
+  probe->callback([options, as_json, &registry] {
+    registry.run_after_parsing([options, as_json] { return run_probe_command(*options, *as_json); });
+  });
 }
 
 }  // namespace bv::tools

@@ -1,9 +1,7 @@
 #pragma once
 
+#include <bitvelocity/command.hpp>
 #include <cstdint>
-
-#include "protocols/command_line/manner.hpp"
-#include "protocols/rpc/node_client.hpp"
 
 namespace bv::tools {
 

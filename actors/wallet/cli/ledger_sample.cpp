@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <bitvelocity/command.hpp>
 #include <chrono>
 #include <string>
 #include <thread>
@@ -13,7 +14,6 @@
 #include "actors/wallet/payments.hpp"
 #include "base/ean13.hpp"
 #include "base/hash.hpp"
-#include "protocols/rpc/waiting.hpp"
 #include "runtime/send_all.hpp"
 
 namespace bv::tools {

@@ -1,3 +1,4 @@
+#include <bitvelocity/command.hpp>
 #include <boost/json.hpp>
 #include <chrono>
 #include <string>
@@ -5,8 +6,6 @@
 #include "actors/wallet/cli/ledger_commands.hpp"
 #include "actors/wallet/contracts/account.hpp"
 #include "actors/wallet/views/audit.hpp"
-#include "protocols/command_line/log_reading.hpp"
-#include "protocols/rpc/waiting.hpp"
 #include "sagas/engine/apps/app_choice.hpp"
 
 namespace bv::tools {

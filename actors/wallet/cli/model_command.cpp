@@ -1,10 +1,8 @@
-#include "actors/wallet/cli/model_command.hpp"
-
-#include <CLI/CLI.hpp>
+#include <bitvelocity/command.hpp>
 #include <memory>
 
 #include "actors/wallet/cli/model/model_commands.hpp"
-#include "tools/cli/bv/one_shot.hpp"
+#include "actors/wallet/cli/subcommands.hpp"
 
 namespace bv::tools {
 namespace {
@@ -38,14 +36,15 @@ void add_example_options(CLI::App& command, model_options& options) {
 
 }  // namespace
 
-void add_model_commands(CLI::App& app, invocation& call) {
+void add_model_commands(subcommand_registry& registry) {
   using action = result<void> (*)(rpc::node_client&, const model_options&, const client_manner&);
-  auto* group = app.add_subcommand("model", "Train, import, evaluate and roll out the models that score payments");
+  auto* group =
+      registry.root().add_subcommand("model", "Train, import, evaluate and roll out the models that score payments");
   group->require_subcommand(1);
   const auto options = std::make_shared<model_options>();
   const auto add = [&](const char* name, const char* about, action run) {
-    auto* command = add_client(
-        *group, name, about, call,
+    auto* command = registry.add_client(
+        *group, name, about,
         [options, run](rpc::node_client& node, const client_manner& how) { return run(node, *options, how); });
     command->add_option("name", options->name, "The model's name, such as checkout")->required();
     return command;

@@ -5,6 +5,7 @@
 
 #include <CLI/CLI.hpp>
 #include <algorithm>
+#include <bitvelocity/command.hpp>
 #include <cstdio>
 #include <memory>
 #include <string>
@@ -38,6 +39,26 @@ void add_node(CLI::App& app, invocation& call) {
   node->add_option("--config", asked->config_file, "Config file (TOML); default: the embedded config");
   node->add_flag("--check", asked->check_only, "Validate the config, report every problem, and exit");
   node->callback([asked, &call] { call.run = [asked] { return run_node_command(*asked); }; });
+}
+
+class program_subcommands final : public subcommand_registry {
+ public:
+  program_subcommands(CLI::App& root, invocation& call) : root_(root), call_(call) {}
+
+  CLI::App& root() override { return root_; }
+  CLI::App* add_client(CLI::App& parent, const std::string& name, const char* about, client_action action) override {
+    return tools::add_client(parent, name, about, call_, std::move(action));
+  }
+  void run_after_parsing(std::function<int()> action) override { call_.run = std::move(action); }
+
+ private:
+  CLI::App& root_;
+  invocation& call_;
+};
+
+void add_app_commands(subcommand_registry& registry, const app_catalog& catalog) {
+  for (const auto& name : catalog.available)
+    for (const auto& add : catalog.apps.at(name).commands) add(registry);
 }
 
 /// Otherwise the next file or pipe would get the number of a closed one, and receive what the program prints.
@@ -88,7 +109,14 @@ int run_command_line(int count, char** words, const command_line& shown, program
   add_sdk_commands(app, call.of, add_connection_options, call.run);
   add_token_command(app, call);
   if (shown.more) shown.more(app, call);
-  add_manual_commands(app, call);
+  program_subcommands registry(app, call);
+  try {
+    if (call.of.catalog) add_app_commands(registry, *call.of.catalog);
+    add_manual_commands(app, call);
+  } catch (const CLI::ConstructionError& problem) {
+    print_problem(shown.name + ": cannot add an application's subcommand: " + problem.what() + "\n");
+    return exit_failed;
+  }
   disable_octal_numbers(app);
   try {
     app.parse(count, words);
@@ -100,7 +128,9 @@ int run_command_line(int count, char** words, const command_line& shown, program
   } catch (const CLI::ParseError& problem) {
     return app.exit(problem) == 0 ? exit_done : exit_usage;
   }
-  return call.run();
+  if (call.run) return call.run();
+  print_problem(app.help());  // an application's group of subcommands, without one of them
+  return exit_usage;
 }
 
 }  // namespace bv::tools

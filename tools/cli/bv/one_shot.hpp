@@ -3,7 +3,7 @@
 #include <functional>
 #include <string>
 
-#include "protocols/command_line/manner.hpp"
+#include "protocols/command_line/subcommand.hpp"
 #include "protocols/rpc/node_client.hpp"
 
 #include "tools/cli/bv/invocation.hpp"
@@ -20,15 +20,8 @@ struct connection_options;
 /// Which node, and who asks: --connect, --user, --token, --tls, --ca.
 void add_connection_options(CLI::App& to, connection_options& where);
 
-/// --idempotency-key, for a command that would otherwise take effect again when it is retried.
-void add_idempotency_key(CLI::App& to, std::string& command_id);
-
 using client_action = std::function<result<void>(rpc::node_client&, const client_manner&)>;
 /// A command with the options that all of them have. If it is asked for it is put into `call`, which returns the exit code.
 CLI::App* add_client(CLI::App& to, const std::string& name, const char* about, invocation& call, client_action act);
-
-client_manner usual_manner(bool as_json);
-/// On standard error. Gives the exit code.
-int tell_failure(const std::string& command, const error& why, bool as_json);
 
 }  // namespace bv::tools

@@ -83,11 +83,6 @@ result<json::array> query_rows(rpc::node_client& node, std::string_view query_na
   return rows;
 }
 
-void print_rows(const json::array& rows, const client_manner& how) {
-  if (!how.on.json) return how.write((rows.empty() ? std::string("none") : repl::to_text(rows, how.on)) + "\n");
-  for (const auto& row : rows) how.write(repl::to_text(row, how.on) + "\n");
-}
-
 result<void> run_sagas(rpc::node_client& node, const sagas_options& what, const client_manner& how) {
   json::object parameters;
   if (!what.status.empty()) parameters["status"] = what.status;

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "protocols/command_line/manner.hpp"
+#include "protocols/command_line/subcommand.hpp"
 #include "protocols/rpc/node_client.hpp"
 
 namespace bv::tools {
@@ -14,8 +14,6 @@ namespace bv::tools {
 /// that has only `items`.
 result<boost::json::array> query_rows(rpc::node_client& node, std::string_view query_name,
                                       boost::json::object parameters, std::size_t count_max, const client_manner& how);
-/// As a table, or as one JSON object per line.
-void print_rows(const boost::json::array& rows, const client_manner& how);
 
 struct sagas_options {
   std::string status;      ///< empty: all

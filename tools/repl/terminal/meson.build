@@ -2,5 +2,4 @@
 repl_sources += files(
   'colouring.cpp', 'completion.cpp', 'conversation.cpp', 'history_file.cpp', 'line_editor.cpp', 'lua_meaning.cpp',
   'lua_tokens.cpp', 'recording.cpp', 'terminal.cpp', 'terminal_signals.cpp', 'vocabulary.cpp',
-  '../../../protocols/command_line/text/plain_text.cpp', '../../../protocols/command_line/text/render.cpp', '../../../protocols/command_line/text/table.cpp',
 )

@@ -7,8 +7,8 @@
 #include <sstream>
 #include <vector>
 
-using namespace bv;
-using namespace bv::tools::devices;
+namespace bv::tools::devices {
+
 using namespace std::chrono_literals;
 
 namespace {
@@ -75,3 +75,5 @@ TEST_CASE("simulated device: settings change the readings") {
   meter.configure({.interval = 1s, .disabled = true});
   CHECK(lines_until(meter, 7min).empty());
 }
+
+}  // namespace bv::tools::devices

@@ -1,6 +1,7 @@
 #include "actors/wallet/cli/model/model_commands.hpp"
 
 #include <algorithm>
+#include <bitvelocity/command.hpp>
 #include <boost/json.hpp>
 #include <cmath>
 #include <filesystem>
@@ -15,8 +16,6 @@
 #include "base/schema/contract.hpp"
 #include "base/sha256.hpp"
 #include "base/text/text_file.hpp"
-#include "protocols/rpc/waiting.hpp"
-#include "tools/cli/client/saga_commands.hpp"
 
 namespace bv::tools {
 namespace {
@@ -36,15 +35,7 @@ struct remote_model {
   }
 
   [[nodiscard]] result<void> send(const bv_model::command& command) const {
-    BV_ASSIGN(const auto entity, key());
-    const auto ask = [&](runtime::receipt_handler handler) {
-      node.entities().ask({.entity = entity,
-                           .command = bv_model::contract::encode(command),
-                           .command_id = options.command_id.empty() ? how.fresh_id() : options.command_id,
-                           .deadline = how.now() + how.timeout},
-                          std::move(handler));
-    };
-    BV_TRY(rpc::answer_to<runtime::receipt>(ask, how.timeout));
+    BV_TRY(send_command<bv_model::contract>(node, how, options.name, command, options.command_id));
     return {};
   }
 
@@ -64,12 +55,7 @@ struct remote_model {
 
   [[nodiscard]] result<models::scorer> load(std::uint32_t number) const {
     const models::bv_models::get_bv_model_version query{options.name, number};
-    const auto ask = [&](rpc::answer_handler<bytes> handler) {
-      node.ask_query(how.query_tenant, contract_of(query).name(), encode(query), std::move(handler));
-    };
-    BV_ASSIGN(const auto encoded, rpc::answer_to<bytes>(ask, how.timeout));
-    models::bv_models::bv_model_version_definition response;
-    BV_TRY(decode(encoded, response));
+    BV_ASSIGN(auto response, send_query<models::bv_models::bv_model_version_definition>(node, how, query));
     return models::scorer::make(std::move(response.definition));
   }
 };

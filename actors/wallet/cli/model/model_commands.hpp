@@ -1,11 +1,9 @@
 #pragma once
 
+#include <bitvelocity/command.hpp>
 #include <cstdint>
 #include <string>
 #include <vector>
-
-#include "protocols/command_line/manner.hpp"
-#include "protocols/rpc/node_client.hpp"
 
 namespace bv::tools {
 

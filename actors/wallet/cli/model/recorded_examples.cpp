@@ -1,12 +1,11 @@
 // Reads the query by reflection. Its JSON is read from a tape, which converts numbers exactly.
 #include "actors/wallet/cli/model/recorded_examples.hpp"
 
+#include <bitvelocity/command.hpp>
 #include <utility>
 
 #include "base/schema/json/json.hpp"
 #include "base/schema/json/json_tape.hpp"
-#include "protocols/rpc/named.hpp"
-#include "protocols/rpc/waiting.hpp"
 
 namespace bv::training {
 namespace {

@@ -1,12 +1,11 @@
 #pragma once
 
+#include <bitvelocity/command.hpp>
 #include <cstdint>
 #include <string>
 #include <vector>
 
 #include "actors/wallet/cli/model/examples.hpp"
-#include "protocols/command_line/manner.hpp"
-#include "protocols/rpc/node_client.hpp"
 
 namespace bv::training {
 

@@ -1,3 +1,2 @@
-tools_client_test = executable('tools_client_test', 'analytics_export_test.cpp', 'client_commands_test.cpp', '../../../../actors/wallet/tests/cli/ledger_commands_test.cpp',
-  '../../../../actors/wallet/tests/cli/training_test.cpp', '../../../../actors/wallet/tests/cli/xgboost_test.cpp', dependencies: [test_dep, own_dep, app_domains_dep])
+tools_client_test = executable('tools_client_test', 'analytics_export_test.cpp', 'client_commands_test.cpp', dependencies: [test_dep, own_dep, app_domains_dep])
 test('tools_client', tools_client_test, suite: 'tools')

@@ -2,14 +2,8 @@
 #include "tools/cli/bv/own/own_commands.hpp"
 
 #include <CLI/CLI.hpp>
-#include <initializer_list>
 #include <memory>
 
-#include "actors/devices/cli/devices_command.hpp"
-#include "actors/shop/cli/catalog_command.hpp"
-#include "actors/shop/cli/probe_command.hpp"
-#include "actors/wallet/cli/ledger_command.hpp"
-#include "actors/wallet/cli/model_command.hpp"
 #include "base/version.hpp"
 #include "protocols/command_line/above_zero.hpp"
 #include "tools/cli/bv/command_line.hpp"
@@ -17,7 +11,6 @@
 #include "tools/cli/bv/own/chaos_command.hpp"
 #include "tools/cli/bv/own/new_command.hpp"
 #include "tools/cli/bv/own/trace_command.hpp"
-#include "tools/server/program/included_apps.hpp"
 #include "tools/server/program/whole_program.hpp"
 
 namespace bv::tools {
@@ -43,20 +36,13 @@ void add_bench(CLI::App& app, invocation& call) {
 }
 
 void add_own_commands(CLI::App& app, invocation& call) {
-  const std::initializer_list<void (*)(CLI::App&, invocation&)> commands = {
-      add_new_command,
-      add_bench,
-      BV_IF_SHOP(add_trace_command),
-      BV_IF_SHOP(add_chaos_commands),
-      BV_IF_SHOP(add_drill_command),
-      BV_IF_WALLET(add_ledger),
-      BV_IF_SHOP(add_catalog_commands),
-      BV_IF_WALLET(add_model_commands),
-      BV_IF_DEVICES(add_devices_commands),
-      BV_IF_SHOP(add_probe),
-  };
-  for (const auto add : commands)
-    if (add) add(app, call);
+  add_new_command(app, call);
+  add_bench(app, call);
+#ifdef BV_WITH_SHOP
+  add_trace_command(app, call);
+  add_chaos_commands(app, call);
+  add_drill_command(app, call);
+#endif
 }
 
 }  // namespace

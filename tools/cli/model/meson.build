@@ -1,2 +1,0 @@
-# `bv model`: training, evaluation and import. They run in the client, so a node only stores and scores.
-own_sources += files('../../../actors/wallet/cli/model/examples.cpp', '../../../actors/wallet/cli/model/logistic.cpp', '../../../actors/wallet/cli/model/metrics.cpp', '../../../actors/wallet/cli/model/model_commands.cpp', '../../../actors/wallet/cli/model/recorded_examples.cpp', '../../../actors/wallet/cli/model/xgboost.cpp')

@@ -86,7 +86,7 @@ TEST_CASE("bv ask: a slip is told with the name that was meant, and nothing is s
         "unknown_command: cart has no command 'addItm'; did you mean 'addItem'? (addItm)");
   CHECK(failed("cart/alice", "expire", "") ==
         "unknown_command: cart accepts 'expire' from timers and sagas only (expire)");
-  CHECK(failed("cart", "clear", "") == "bad_entity: specify the entity as TYPE/ID, such as cart/alice (cart)");
+  CHECK(failed("cart", "clear", "") == "bad_entity: specify the entity as TYPE/ID, such as note/alice (cart)");
   CHECK(failed("cart/a b", "clear", "").find("bad") != std::string::npos);
   CHECK(failed("cart/alice", "addItem", R"({"skuu":"MUG-1"})").find("sku") != std::string::npos);
   CHECK(with.told->commands.empty());

@@ -4,6 +4,8 @@
 #include <set>
 
 #include "actors/domains.hpp"
+#include "actors/shared/payment_protocols.hpp"
+#include "actors/shared/processor/sim/simulated_service.hpp"
 #include "base/text/split.hpp"
 #include "protocols/protocols.hpp"
 
@@ -13,13 +15,6 @@
   }
 #include "actors/app_names.inc"
 #undef BV_APP
-
-namespace bv::stripe {
-edge::protocol protocol();
-}
-namespace bv::soap {
-edge::protocol protocol();
-}
 
 namespace bv {
 namespace {
@@ -57,11 +52,12 @@ result<app_names> app_catalog::resolve(const app_names& chosen) const {
 
 std::vector<domain> app_catalog::domains_for(const std::optional<app_names>& on) const {
   app_choice choice{.on = on.value_or(by_default), .by_default = by_default, .is_explicit = on.has_value()};
+  choice.primary_service_double = primary_service_double;
   auto extended = domains;
   for (const auto& name : choice.on) {
     const auto& described = apps.at(name);
     for (const auto extend : described.extensions) std::ranges::for_each(extended, extend);
-    choice.takes_payments = choice.takes_payments || described.takes_payments;
+    choice.calls_primary_service = choice.calls_primary_service || described.calls_primary_service;
   }
   return choose_domains(extended, choice);
 }
@@ -69,7 +65,8 @@ std::vector<domain> app_catalog::domains_for(const std::optional<app_names>& on)
 app_catalog built_in_catalog() {
   app_catalog catalog{.domains = compiled_domains(),
                       .protocols = *all_protocols(),
-                      .payment_providers = {stripe::protocol(), soap::protocol()}};
+                      .primary_service_protocols = payment_protocols(),
+                      .primary_service_double = &processor::simulated_service()};
 #define BV_APP(name, included)               \
   catalog.apps.emplace(#name, apps::name()); \
   if (included) catalog.available.emplace_back(#name);

@@ -15,9 +15,10 @@ struct app_catalog {
   std::map<std::string, app, std::less<>> apps;  ///< those that were compiled
   app_names available;                           ///< those of -Dapps, and what they require; sorted
   app_names by_default;
-  std::vector<domain> domains;            ///< of the platform and of all `apps`
-  std::vector<edge::protocol> protocols;  ///< likewise
-  std::vector<edge::protocol> payment_providers;
+  std::vector<domain> domains;                            ///< of the platform and of all `apps`
+  std::vector<edge::protocol> protocols;                  ///< likewise
+  std::vector<edge::protocol> primary_service_protocols;  ///< left out if none of the chosen applications calls it
+  const sim::primary_service* primary_service_double = nullptr;
 
   /// `chosen` and the applications that they require, sorted. Error `app_unknown`.
   [[nodiscard]] result<app_names> resolve(const app_names& chosen) const;

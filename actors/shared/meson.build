@@ -3,6 +3,7 @@ subdir('processor')
 subdir('card_provider')
 subdir('stripe')
 subdir('soap')
+adapter_sources += files('payment_protocols.cpp')
 
 if 'shop' in compiled_apps
   libraries = {'shared_domains': ['models', 'risk', 'providers', 'fraud', 'experiments']}

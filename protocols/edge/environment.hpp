@@ -2,6 +2,7 @@
 
 #include <functional>
 #include <initializer_list>
+#include <map>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -49,8 +50,8 @@ struct environment {
   std::function<std::vector<std::unique_ptr<admin::operation>>()> operations = {};
   /// The codes of conditions that the operator should correct although the node serves. They are public. Threads: any.
   std::function<std::vector<std::string>()> warnings = {};
-  std::string payment_provider = "mock";  ///< the provider of card payments: "mock", "stripe" or "soap"
-  runtime::tracer* tracer = nullptr;      ///< the node's; null in some tests
+  std::map<std::string, std::string> page_values = {};  ///< public; added to the start data of each web page
+  runtime::tracer* tracer = nullptr;                    ///< the node's; null in some tests
   /// Makes the operation `backup`, in a form that also accepts a target inside the data directory. Threads: any.
   std::function<std::unique_ptr<admin::operation>()> staging_backup = {};
   /// The node's region is not the primary, so a protocol must start no work of its own that writes data or sends it out.
@@ -58,6 +59,8 @@ struct environment {
   /// The status of the node's region, as JSON. Null: the node has no `[region]`. Threads: any; does not block.
   std::function<std::string()> region_report = {};
   std::vector<std::string> apps = {};  ///< the applications that are on (`[node] apps`)
+  /// Prefixes of the principals that applications authenticate. No external issuer may assert such a principal.
+  std::vector<std::string> reserved_principal_prefixes = {};
 };
 
 }  // namespace bv::edge

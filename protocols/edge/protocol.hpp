@@ -16,6 +16,8 @@ struct declared_tables;
 
 namespace bv::edge {
 
+struct outbound_service;  // protocols/edge/outbound.hpp
+
 /// A way into the node: all that a node has to know of it, said in one place (docs/internals/adding-a-protocol.md).
 struct protocol {
   std::string name;             ///< as its lines in the log are marked
@@ -34,6 +36,8 @@ struct protocol {
   /// Null if it is switched off.
   std::function<std::unique_ptr<service>(const environment&)> make;
   std::vector<std::string> apps = {};  ///< the applications that it belongs to; empty: it belongs to the platform
+  /// The external service that it supplies to sagas, or null.
+  std::shared_ptr<const outbound_service> outbound = {};
 };
 
 /// What a program speaks. A protocol may live on those before it: on HTTP's port, for one.

@@ -34,8 +34,8 @@ result<first_question> question_of(const edge::door& in, const std::string& said
 class page_endpoint final : public http::endpoint {
  public:
   page_endpoint(edge::door& in, const application& shown, const std::vector<application>& all, page_queries first,
-                std::string payment_provider)
-      : door_(in), shown_(shown), first_(std::move(first)), payment_provider_(std::move(payment_provider)) {
+                std::map<std::string, std::string> page_values)
+      : door_(in), shown_(shown), first_(std::move(first)), page_values_(std::move(page_values)) {
     for (const auto& one : all) applications_.push_back({{"address", one.address}, {"title", one.title}});
   }
 
@@ -60,13 +60,14 @@ class page_endpoint final : public http::endpoint {
   }
 
   http::response page_for(const edge::caller& who, const std::string& members) const {
-    auto start = boost::json::serialize(boost::json::object{{"believesNames", door_.callers().believes()},
-                                                            {"proof", edge::to_string(who.is().shown)},
-                                                            {"principal", who.principal()},
-                                                            {"roles", boost::json::value_from(who.is().roles)},
-                                                            {"scopes", boost::json::value_from(who.scopes())},
-                                                            {"paymentProvider", payment_provider_},
-                                                            {"applications", applications_}});
+    boost::json::object values{{"believesNames", door_.callers().believes()},
+                               {"proof", edge::to_string(who.is().shown)},
+                               {"principal", who.principal()},
+                               {"roles", boost::json::value_from(who.is().roles)},
+                               {"scopes", boost::json::value_from(who.scopes())},
+                               {"applications", applications_}};
+    for (const auto& [name, value] : page_values_) values[name] = value;
+    auto start = boost::json::serialize(values);
     start.insert(start.size() - 1, members);
     http::response page;
     page.body = shown_.page_with(start);
@@ -80,7 +81,7 @@ class page_endpoint final : public http::endpoint {
   edge::door& door_;
   const application& shown_;
   const page_queries first_;
-  const std::string payment_provider_;
+  const std::map<std::string, std::string> page_values_;
   boost::json::array applications_;
 };
 
@@ -88,7 +89,7 @@ class page_endpoint final : public http::endpoint {
 
 result<std::unique_ptr<http::endpoint>> make_page_endpoint(edge::door& in, const application& shown,
                                                            const std::vector<application>& all, bool with_first,
-                                                           const std::string& payment_provider) {
+                                                           const std::map<std::string, std::string>& page_values) {
   page_queries first;
   if (with_first && !shown.first.empty()) {
     BV_ASSIGN(auto query, question_of(in, shown.first, "first"));
@@ -98,7 +99,7 @@ result<std::unique_ptr<http::endpoint>> make_page_endpoint(edge::door& in, const
     BV_ASSIGN(auto query, question_of(in, shown.frame, "frame"));
     first.push_back(std::move(query));
   }
-  return std::make_unique<page_endpoint>(in, shown, all, std::move(first), payment_provider);
+  return std::make_unique<page_endpoint>(in, shown, all, std::move(first), page_values);
 }
 
 }  // namespace bv::web

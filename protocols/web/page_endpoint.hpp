@@ -1,6 +1,8 @@
 #pragma once
 
+#include <map>
 #include <memory>
+#include <string>
 #include <vector>
 
 #include "protocols/edge/door/door.hpp"
@@ -13,6 +15,6 @@ namespace bv::web {
 /// query. `in` and `shown` must outlive it. Errors: `unknown_query`, and those of a query's parameters.
 result<std::unique_ptr<http::endpoint>> make_page_endpoint(edge::door& in, const application& shown,
                                                            const std::vector<application>& all, bool with_first,
-                                                           const std::string& payment_provider = {});
+                                                           const std::map<std::string, std::string>& page_values = {});
 
 }  // namespace bv::web

@@ -49,7 +49,7 @@ class service final : public edge::service {
   result<void> add_views(edge::door& in, const application& one) {
     auto path = one.address;
     for (int depth = 0; depth <= depth_max; path += "/{view" + std::to_string(++depth) + "}") {
-      BV_ASSIGN(auto page, make_page_endpoint(in, one, applications_, depth == 0, around_.payment_provider));
+      BV_ASSIGN(auto page, make_page_endpoint(in, one, applications_, depth == 0, around_.page_values));
       add(path, std::move(page));
     }
     return {};

@@ -51,7 +51,7 @@ class domain_book {
   };
   [[nodiscard]] virtual std::vector<contradiction> contradictions(const saga_book&) const { return {}; }
 
-  /// Money that the payment processor took, less what it gave back, as the domain's entities have it; minor units.
+  /// Money that the primary service took, less what it gave back, as the domain's entities have it; minor units.
   [[nodiscard]] virtual std::int64_t money_kept() const { return 0; }
   /// What a saga asks the processor to move, and whether the processor may hold it meanwhile.
   struct money_asked {

@@ -9,7 +9,6 @@
 namespace bv::sim::explorer {
 namespace {
 
-constexpr std::array<std::string_view, 3> storm_names{"swarm", "cluster_storm", "members_storm"};
 /// Short enough to type.
 constexpr std::uint64_t plan_seed_max = 999'999'999;
 /// The corpus starts with new plans only.
@@ -38,6 +37,8 @@ result<planner> planner::create(strategy method, const domain_list& hosted, cons
     BV_ASSIGN(made.plans_, search_space::create(hosted, domains, workload));
     return made;
   }
+  std::vector<std::string_view> storm_names;
+  for (const auto* book : playbooks_of(hosted)) std::ranges::copy(book->storms, std::back_inserter(storm_names));
   for (const auto& shipped : shipped_scenarios(hosted)) {
     if (std::ranges::count(storm_names, shipped.name) == 0) continue;
     BV_ASSIGN(auto storm, read_scenario(shipped.text, std::string(shipped.file), hosted));
@@ -45,7 +46,7 @@ result<planner> planner::create(strategy method, const domain_list& hosted, cons
   }
   if (!made.storms_.empty() && domains.empty() && !workload) return made;
   return failure(error_kind::invalid, "bad_strategy",
-                 "the strategy storms runs the built-in shop's scenarios; choose another one for other workloads");
+                 "the strategy storms runs built-in scenarios; choose another one for other workloads");
 }
 
 trial planner::draw_rated(const search_model& model, std::size_t arm, runtime::random_source& random) const {

@@ -5,8 +5,6 @@ namespace bv::sim {
 
 std::vector<mutant> found_mutants() {
   return {
-      {"late-authorization-holds",
-       "An authorization that comes to the processor after its reversal holds the money for ever.", "money_conserved"},
       {"wake-up-put-off-too-far",
        "A timer that fires early for a passivated entity is postponed beyond the shard's next timer scan.", "awaited"},
       {"processor-given-up-early", "Calls to an unresponsive processor are abandoned with attempts left.", "expected"},

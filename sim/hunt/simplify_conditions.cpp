@@ -137,7 +137,7 @@ bool better_processor(plan& p, std::size_t field) {
     case 2: return set_to(of.hang_percent, 0U);
     case 3: return set_to(of.slow_percent, 0U);
     case 4: return set_to(of.answer_after, duration{});
-    case 5: return set_to(of.failures_before_answer, processor::mock_options{}.failures_before_answer);
+    case 5: return set_to(of.failures_before_answer, sagas::mock_options{}.failures_before_answer);
     case 6: return set_to(of.cents_decide, false);
     default: return set_to<std::uint64_t>(of.seed, 0);
   }

@@ -92,7 +92,7 @@ struct node_load {
   std::int64_t records_uncommitted = 0;                 ///< includes those for which no request waits
 };
 
-/// The payment processor's own books, in minor units.
+/// The primary service's own books, in minor units.
 struct processor_books {
   std::int64_t held = 0, taken = 0, given_back = 0;
 };
@@ -107,8 +107,8 @@ struct observations {
   std::vector<observed_record> records;  ///< in the order of `committed_at`; within a shard in that of the log
   std::vector<node_load> loads;          ///< now and then while it ran, in that order
   processor_books processor;
-  /// Sagas that lost records in a restore, by system and id, with the amount that each may have moved. The payment
-  /// processor is not restored, so its books may differ by that much.
+  /// Sagas that lost records in a restore, by system and id, with the amount that each may have moved. The primary
+  /// service is not restored, so its books may differ by that much.
   std::map<std::pair<std::uint16_t, std::string>, std::int64_t> rolled_back_sagas;
   /// The state of every entity that has one, as the node says at the very end, by node and key.
   struct last_state {

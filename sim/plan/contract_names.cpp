@@ -42,7 +42,7 @@ result<const schema::aggregate_contract*> find_aggregate(std::string_view name, 
 result<named_entity> find_entity(std::string_view text, contract_list contracts) {
   const auto slash = text.find('/');
   if (slash == std::string_view::npos)
-    return wrong("plan_entity", in_quotes(text) + " is not an entity; use type/id, such as \"cart/ada\"");
+    return wrong("plan_entity", in_quotes(text) + " is not an entity; use type/id, such as \"counter/c1\"");
   named_entity found;
   BV_ASSIGN(found.type, find_aggregate(text.substr(0, slash), contracts, "plan_entity"));
   auto key = entity_key::make(entity_key::default_tenant, text.substr(0, slash), text.substr(slash + 1));
@@ -54,7 +54,7 @@ result<named_entity> find_entity(std::string_view text, contract_list contracts)
 result<const schema::event_type*> find_event(std::string_view text, contract_list contracts) {
   const auto dot = text.find('.');
   if (dot == std::string_view::npos)
-    return wrong("plan_event", in_quotes(text) + " is not an event; use aggregate.event, such as \"order.placed\"");
+    return wrong("plan_event", in_quotes(text) + " is not an event; use aggregate.event, such as \"saga.stepDone\"");
   BV_ASSIGN(const auto* type, find_aggregate(text.substr(0, dot), contracts, "plan_event"));
   const auto name = text.substr(dot + 1);
   for (const auto& each : type->events())

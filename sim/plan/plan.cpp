@@ -10,7 +10,7 @@ auto members_of(const runtime::limits& of) {
   return std::tie(a, b, c, d, e, f, g, h, i, j, k, l, m, n, o, p, q, r, s);
 }
 
-auto members_of(const processor::mock_options& of) {
+auto members_of(const sagas::mock_options& of) {
   const auto& [a, b, c, d, e, f, g, h, i] = of;
   return std::tie(a, b, c, d, e, f, g, h, i);
 }
@@ -18,8 +18,6 @@ auto members_of(const processor::mock_options& of) {
 }  // namespace
 
 bool operator==(const runtime::limits& a, const runtime::limits& b) { return members_of(a) == members_of(b); }
-bool operator==(const processor::mock_options& a, const processor::mock_options& b) {
-  return members_of(a) == members_of(b);
-}
+bool operator==(const sagas::mock_options& a, const sagas::mock_options& b) { return members_of(a) == members_of(b); }
 
 }  // namespace bv::sim

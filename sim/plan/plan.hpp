@@ -11,7 +11,7 @@
 #include "runtime/limits.hpp"
 #include "runtime/settings.hpp"
 #include "sagas/engine/domain_list.hpp"
-#include "actors/shared/processor/authorization.hpp"
+#include "sagas/engine/resilience/mock_options.hpp"
 #include "sim/plan/trigger.hpp"
 
 /// A plan is one run with nothing left to chance but what the seed decides while it runs (whose turn it is, how long a
@@ -22,7 +22,7 @@ namespace bv::sim {
 /// Members by members. Here, because those two structs are used widely and compared
 /// nowhere else; it doesn't compile any more if one of them gets another member.
 bool operator==(const runtime::limits& a, const runtime::limits& b);
-bool operator==(const processor::mock_options& a, const processor::mock_options& b);
+bool operator==(const sagas::mock_options& a, const sagas::mock_options& b);
 
 /// 2030-01-01T00:00:00Z.
 inline constexpr timestamp worlds_begin{1'893'456'000'000'000'000};
@@ -80,7 +80,7 @@ struct topology {
   friend bool operator==(const topology&, const topology&) = default;
 };
 
-/// What a message between two ends of a link meets. The ends: clients, nodes, the payment processor.
+/// What a message between two ends of a link meets. The ends: clients, nodes, the primary service.
 struct link_conditions {
   span delay{std::chrono::microseconds{200}, std::chrono::milliseconds{2}};
   std::uint32_t loss_percent = 0;
@@ -196,7 +196,7 @@ struct link_fault {
   friend bool operator==(const link_fault&, const link_fault&) = default;
 };
 struct processor_fault {
-  processor::response behaviour{};
+  sagas::mock_response behaviour{};
   span answer_after{};
   duration lasts{};
   friend bool operator==(const processor_fault&, const processor_fault&) = default;
@@ -264,7 +264,7 @@ struct short_log {
 /// they are used in order, and the last one repeats.
 struct service_response {
   std::string service;
-  processor::response behaviour{};
+  sagas::mock_response behaviour{};
   std::string body;               ///< of an approval
   std::string code = "declined";  ///< of a rejection
   span answer_after{};
@@ -345,7 +345,7 @@ struct plan {
   span journal_write{std::chrono::microseconds{300}, std::chrono::milliseconds{3}};
   link_conditions network;
   std::vector<clock_setting> clocks;  ///< by node; missing ones are exact
-  bv::processor::mock_options processor;
+  bv::sagas::mock_options processor;
   std::vector<service_response> responses;
   patience clients_patience;
   std::vector<prop> props;

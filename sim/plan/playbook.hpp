@@ -110,6 +110,8 @@ struct playbook {
   result<recording> (*record)(event_source& from, const std::string& saga, const domain_list& hosted) = nullptr;
   /// Empty: the explorer generates commands from the contracts (docs/develop/search-space.md).
   std::vector<declared_workload> workloads = {};
+  /// The names of the scenarios that the explorer's strategy `storms` runs.
+  std::vector<std::string_view> storms = {};
 };
 
 /// Of the domains that have one.
@@ -125,7 +127,7 @@ std::vector<error> check_by_domains(const plan& what);
 /// The contracts of all that a simulated node hosts. They live as long as the list.
 std::vector<const schema::aggregate_contract*> hosted_contracts(const domain_list& hosted);
 
-/// The external services of the domains. The payment processor is not among them.
+/// The external services of the domains. The primary service is not among them.
 std::vector<std::string_view> service_names(const domain_list& hosted);
 /// Empty if no domain supplies one.
 service_responder find_service_double(const domain_list& hosted, std::string_view service);

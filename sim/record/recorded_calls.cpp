@@ -9,8 +9,8 @@
 #include "runtime/refusal.hpp"
 #include "sagas/engine/http/http_call.hpp"
 #include "sagas/engine/timeline/redaction.hpp"
-#include "actors/shared/processor/calls.hpp"
 #include "sim/plan/playbook.hpp"
+#include "sim/plan/primary_service.hpp"
 #include "sim/plan/scenario/recorded_tables.hpp"
 #include "sim/record/recorded_entities.hpp"
 
@@ -62,12 +62,12 @@ void set_failure(service_response& response, const sagas::run::fault& fault, con
     if (call.retry_at != timestamp{} && pause > 0s)
       response.headers = {"Retry-After: " + std::to_string(pause.count())};
   } else if (kind == error_kind::timeout) {
-    response.behaviour = processor::response::hang;
+    response.behaviour = sagas::mock_response::hang;
   } else if (runtime::is_refusal(kind) && !is_http) {
-    response.behaviour = processor::response::decline;
+    response.behaviour = sagas::mock_response::decline;
     response.code = fault.code;
   } else {
-    response.behaviour = processor::response::fail;
+    response.behaviour = sagas::mock_response::fail;
   }
 }
 
@@ -76,7 +76,7 @@ service_response response_to(const recorded_call& call) {
   sagas::http_response received;
   const auto& outcome = call.outcome;
   if (!outcome)
-    response.behaviour = processor::response::hang;
+    response.behaviour = sagas::mock_response::hang;
   else if (call.request->to == sagas::call::target::http && !outcome->body.empty() && decode(outcome->body, received))
     set_http_response(response, std::move(received));
   else if (outcome->fault)
@@ -85,7 +85,7 @@ service_response response_to(const recorded_call& call) {
     response.status = status_in(outcome->body);
   else
     set_body(response, outcome->body);
-  if (response.behaviour != processor::response::hang) response.answer_after = {latency_of(call), latency_of(call)};
+  if (response.behaviour != sagas::mock_response::hang) response.answer_after = {latency_of(call), latency_of(call)};
   return response;
 }
 
@@ -116,7 +116,7 @@ void expect_request(const recorded_call& call, const sagas::http_request& sent, 
 
 void record_services(const recorded_runs& recorded, recording& out) {
   auto scriptable = service_names(out.what.hosted);
-  scriptable.push_back(processor::service_name);
+  scriptable.push_back(primary_service_name(out.what.hosted));
   std::vector<const recorded_call*> calls;
   std::set<std::string> omitted;
   std::map<std::pair<std::string, std::string>, std::set<std::string>> ids_by_request;
@@ -153,7 +153,7 @@ void record_services(const recorded_runs& recorded, recording& out) {
     }
     // A step that polls repeats a rejected call, and must then get the next response.
     const auto first = first_attempts.try_emplace(call->replay_id, responses.size()).first->second;
-    const bool polls = response.behaviour == processor::response::decline && call->retry_at != timestamp{};
+    const bool polls = response.behaviour == sagas::mock_response::decline && call->retry_at != timestamp{};
     responses.push_back(std::move(response));
     if (polls) responses[first].deduplicate = false;
   }

@@ -272,7 +272,7 @@ void fault_driver::begin(const link_fault& how, sim_node&) {
 }
 
 void fault_driver::begin(const processor_fault& how, sim_node&) {
-  begin_lasting("processor", "will " + std::string(processor::to_string(how.behaviour)), how.lasts,
+  begin_lasting("processor", "will " + std::string(sagas::to_string(how.behaviour)), how.lasts,
                 [this] { around_.in.processor().heal(); });
   around_.in.processor().misbehave(how);
 }

@@ -2,13 +2,13 @@
 
 #include <optional>
 
-#include "actors/shared/processor/mock.hpp"
 #include "sim/observe/observation.hpp"
+#include "sim/plan/primary_service.hpp"
 #include "sim/world/service_endpoint.hpp"
 
 namespace bv::sim {
 
-/// The simulated payment processor.
+/// The simulated primary service.
 class processor_endpoint final : public service_endpoint {
  public:
   processor_endpoint(event_heap& time, trace& log, network& net, const plan& what);
@@ -23,7 +23,7 @@ class processor_endpoint final : public service_endpoint {
   void decide(const sagas::service_request& request, const sagas::service_handler& answer);
 
   node_clock clock_;
-  processor::mock inside_;
+  std::unique_ptr<primary_double> inside_;  ///< null: the program has none, so no request arrives
   std::optional<processor_fault> fault_;
 };
 

@@ -7,8 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/shared/processor/calls.hpp"
-#include "actors/shared/processor/mock.hpp"
+#include "sim/plan/primary_service.hpp"
 #include "sim/plan/scenario/services.hpp"
 #include "sim/world/region/node_region.hpp"
 #include "sim/world/sim_node.hpp"
@@ -31,18 +30,19 @@ struct sim_node::process {
     return domains;
   }
 
-  std::shared_ptr<sagas::downstream> processor_for(sim_node& of) {
+  std::shared_ptr<sagas::downstream> processor_for(sim_node& of, const primary_service& service) {
     service_endpoint* endpoint = &of.around_.processor;
-    if (const auto scripted = of.around_.services.find(processor::service_name); scripted != of.around_.services.end())
+    if (const auto scripted = of.around_.services.find(service.name); scripted != of.around_.services.end())
       endpoint = &scripted->second;
-    return std::make_shared<sagas::downstream>(std::string(processor::service_name),
-                                               endpoint->reached_from(of.name_, alive), processor::mock_policy(),
-                                               of.clock_, later);
+    return std::make_shared<sagas::downstream>(std::string(service.name), endpoint->reached_from(of.name_, alive),
+                                               service.policy, of.clock_, later);
   }
 
-  /// The payment processor and the plan's HTTP services.
+  /// The primary service and the plan's HTTP services.
   std::vector<std::shared_ptr<sagas::downstream>> services_for(sim_node& node) {
-    std::vector services{processor_for(node)};
+    std::vector<std::shared_ptr<sagas::downstream>> services;
+    if (const auto* primary = primary_service_of(node.around_.what.hosted))
+      services.push_back(processor_for(node, *primary));
     for (const auto& name : http_service_names(node.around_.what))
       services.push_back(
           std::make_shared<sagas::downstream>(name, node.around_.services.at(name).reached_from(node.name_, alive),

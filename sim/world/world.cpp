@@ -4,7 +4,7 @@
 #include <filesystem>
 
 #include "base/assert.hpp"
-#include "actors/shared/processor/calls.hpp"
+#include "sim/plan/primary_service.hpp"
 #include "sim/plan/scenario/recorded_tables.hpp"
 #include "sim/plan/scenario/services.hpp"
 #include "sim/world/region/node_region.hpp"
@@ -22,8 +22,8 @@ world::world(const plan& what, trace& log, const std::string& folder, hooks with
       callbacks_(what, time_, log, net_, nodes_) {
   auto names = http_service_names(what);
   for (const auto name : service_names(what.hosted)) names.emplace_back(name);
-  if (std::ranges::count(what.responses, processor::service_name, &service_response::service) > 0)
-    names.emplace_back(processor::service_name);
+  if (std::ranges::count(what.responses, primary_service_name(what.hosted), &service_response::service) > 0)
+    names.emplace_back(primary_service_name(what.hosted));
   for (const auto& name : names)
     services_.try_emplace(
         name, name, time_, log, net_, what,

@@ -12,12 +12,12 @@
 #include <utility>
 #include <vector>
 
+#include "actors/shared/processor/mock.hpp"
 #include "base/schema/contract.hpp"
 #include "runtime/node/node.hpp"
 #include "sagas/engine/application.hpp"
 #include "sagas/engine/http/callback.hpp"
 #include "sagas/engine/resilience/timer.hpp"
-#include "actors/shared/processor/mock.hpp"
 #include "sim/world/actor_turns.hpp"
 #include "storage/memory_store.hpp"
 

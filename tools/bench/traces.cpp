@@ -2,12 +2,12 @@
 
 #include <future>
 
+#include "actors/shared/processor/authorization.hpp"
 #include "actors/shop/commerce/contracts/cart.hpp"
 #include "actors/wallet/contracts/account.hpp"
 #include "base/schema/sagas/saga.hpp"
 #include "runtime/log/interest_in.hpp"
 #include "runtime/send_all.hpp"
-#include "actors/shared/processor/authorization.hpp"
 #include "tools/bench/harness/log_tail.hpp"
 #include "tools/bench/loads/shop.hpp"
 

@@ -53,16 +53,6 @@ void let_id_decide(temper& made, std::string_view order_id) {
 
 }  // namespace
 
-std::string_view to_string(response behaviour) {
-  switch (behaviour) {
-    case response::approve: return "approve";
-    case response::decline: return "decline";
-    case response::fail: return "fail";
-    case response::hang: return "hang";
-  }
-  return "unknown";
-}
-
 decision decide_authorization(std::string_view order_id, const money& amount, std::uint32_t attempt,
                               const mock_options& options) {
   auto chosen = by_chance(order_id, options);

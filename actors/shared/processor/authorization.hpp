@@ -7,34 +7,13 @@
 
 #include "base/time.hpp"
 #include "runtime/common/money.hpp"
+#include "sagas/engine/resilience/mock_options.hpp"
 
 namespace bv::processor {
 
 using common::money;
-
-/// What a mock payment processor does with an authorization.
-enum class response {
-  approve,
-  decline,
-  fail,  ///< can't be reached now; a later attempt may succeed
-  hang,  ///< never answers
-};
-std::string_view to_string(response behaviour);
-
-/// The temper of the mock processor. Shares are percent of all orders; which orders they hit is fixed by the
-/// order's id and the seed. Failing, hanging and slowness are chosen independently of approval.
-struct mock_options {
-  std::uint64_t seed = 0;
-  std::uint32_t approve_percent = 90;
-  std::uint32_t fail_percent = 0;
-  std::uint32_t hang_percent = 0;
-  std::uint32_t slow_percent = 0;
-  duration answer_after = duration::zero();
-  duration slow_answer_after = std::chrono::seconds{3};
-  std::uint32_t failures_before_answer = 2;  ///< attempts that fail for an order that is chosen to fail
-  /// Lets the cents of the amount decide, for demonstrations: 91 decline, 92 slow, 93 fail, 94 hang, 95 approve.
-  bool cents_decide = false;
-};
+using sagas::mock_options;
+using response = sagas::mock_response;
 
 struct decision {
   response behaviour = response::approve;

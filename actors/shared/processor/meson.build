@@ -19,4 +19,5 @@ processor_contracts_made = custom_target(input: processor_contracts, output: 'co
 processor_lib = static_library('processor', processor_sources, processor_contracts_made, cpp_args: whole_events, dependencies: public_api_dep)
 processor_dep = declare_dependency(link_with: processor_lib, sources: processor_contracts_made, dependencies: public_api_dep)
 
+app_sources += files('sim/simulated_service.cpp')
 adapter_tests += {'processor': files('tests/authorization_test.cpp', 'tests/mock_test.cpp')}

@@ -4,9 +4,9 @@
 #include <limits>
 #include <utility>
 
+#include "actors/shared/processor/calls.hpp"
 #include "base/mutation.hpp"
 #include "runtime/refusal.hpp"
-#include "actors/shared/processor/calls.hpp"
 
 namespace bv::processor {
 namespace {

@@ -6,11 +6,11 @@
 #include <memory>
 #include <string>
 
-#include "base/config/table.hpp"
+#include "actors/shared/processor/authorization.hpp"
 #include "actors/shared/processor/contracts/payment_processor.hpp"
+#include "base/config/table.hpp"
 #include "sagas/engine/resilience/downstream.hpp"
 #include "sagas/engine/resilience/guarded.hpp"
-#include "actors/shared/processor/authorization.hpp"
 
 namespace bv::processor {
 

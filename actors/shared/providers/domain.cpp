@@ -1,9 +1,9 @@
 #include "sagas/engine/domain.hpp"
 
 #include "actors/providers_aggregates.hpp"
+#include "actors/shared/processor/calls.hpp"
 #include "actors/shared/providers/providers.hpp"
 #include "actors/shared/providers/sagas/sagas.hpp"
-#include "actors/shared/processor/calls.hpp"
 
 namespace bv::providers {
 

@@ -9,11 +9,11 @@
 
 #include <utility>
 
+#include "actors/shared/processor/charge_back.hpp"
 #include "actors/shared/soap/contract.hpp"
 #include "actors/shared/soap/faults.hpp"
 #include "base/schema/validation.hpp"
 #include "base/sha256.hpp"
-#include "actors/shared/processor/charge_back.hpp"
 #include "runtime/common/text.hpp"
 
 namespace bv::soap {

@@ -7,8 +7,8 @@
 #include <string_view>
 
 #include "actors/shared/card_provider/key_status.hpp"
-#include "actors/shared/soap/settings.hpp"
 #include "actors/shared/processor/contracts/payment_processor.hpp"
+#include "actors/shared/soap/settings.hpp"
 #include "protocols/http_client/connection.hpp"
 #include "sagas/engine/resilience/downstream.hpp"
 #include "sagas/engine/resilience/guarded.hpp"

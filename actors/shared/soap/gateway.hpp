@@ -5,8 +5,8 @@
 #include <string>
 #include <string_view>
 
-#include "actors/shared/soap/settings.hpp"
 #include "actors/shared/processor/mock.hpp"
+#include "actors/shared/soap/settings.hpp"
 
 namespace bv::soap {
 

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "actors/shared/card_provider/key_probe.hpp"
+#include "actors/shared/processor/calls.hpp"
 #include "actors/shared/soap/client.hpp"
 #include "actors/shared/soap/faults.hpp"
 #include "protocols/access/config/secrets.hpp"
@@ -14,7 +15,6 @@
 #include "protocols/edge/worker_pool.hpp"
 #include "protocols/http_client/dispatcher.hpp"
 #include "protocols/http_client/guard.hpp"
-#include "actors/shared/processor/calls.hpp"
 
 namespace bv::soap {
 namespace {

@@ -3,8 +3,8 @@
 #include <cstdint>
 #include <string>
 
-#include "actors/shared/stripe/intent.hpp"
 #include "actors/shared/processor/contracts/dispute.hpp"
+#include "actors/shared/stripe/intent.hpp"
 
 namespace bv::stripe {
 

@@ -1,5 +1,6 @@
 #include "actors/shared/stripe/hosted_page.hpp"
 
+#include "actors/shared/processor/calls.hpp"
 #include "actors/shared/stripe/amounts.hpp"
 #include "base/schema/sagas/saga.hpp"
 #include "base/text/percent.hpp"
@@ -7,7 +8,6 @@
 #include "protocols/access/crypto/json_members.hpp"
 #include "protocols/http/settings.hpp"
 #include "runtime/refusal.hpp"
-#include "actors/shared/processor/calls.hpp"
 
 namespace bv::stripe {
 namespace {

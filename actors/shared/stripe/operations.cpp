@@ -9,10 +9,10 @@
 // something new has a key: the PaymentIntent, and a refund.
 #include "actors/shared/stripe/operations.hpp"
 
+#include "actors/shared/processor/charge_back.hpp"
 #include "actors/shared/stripe/amounts.hpp"
 #include "actors/shared/stripe/hosted_page.hpp"
 #include "actors/shared/stripe/refunds.hpp"
-#include "actors/shared/processor/charge_back.hpp"
 
 namespace bv::stripe {
 namespace {

@@ -1,7 +1,7 @@
 #pragma once
 
-#include "actors/shared/stripe/intent_finder.hpp"
 #include "actors/shared/processor/contracts/payment_processor.hpp"
+#include "actors/shared/stripe/intent_finder.hpp"
 
 namespace bv::stripe {
 

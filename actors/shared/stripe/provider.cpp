@@ -4,10 +4,10 @@
 #include <optional>
 
 #include "actors/shared/card_provider/key_probe.hpp"
+#include "actors/shared/processor/calls.hpp"
 #include "actors/shared/stripe/hosted_page.hpp"
 #include "actors/shared/stripe/operations.hpp"
 #include "protocols/edge/worker_pool.hpp"
-#include "actors/shared/processor/calls.hpp"
 
 namespace bv::stripe {
 namespace {

@@ -1,9 +1,9 @@
+#include "actors/shared/processor/calls.hpp"
 #include "actors/shared/stripe/amounts.hpp"
 #include "actors/shared/stripe/disputes.hpp"
 #include "actors/shared/stripe/operations.hpp"
 #include "base/entity_key.hpp"
 #include "protocols/access/crypto/json_members.hpp"
-#include "actors/shared/processor/calls.hpp"
 
 namespace bv::stripe {
 namespace {

@@ -5,6 +5,7 @@
 #include <string>
 #include <string_view>
 
+#include "actors/shared/processor/calls.hpp"
 #include "actors/wallet/contracts/account.hpp"
 #include "actors/wallet/contracts/barcode.hpp"
 #include "actors/wallet/contracts/intent.hpp"
@@ -12,7 +13,6 @@
 #include "actors/wallet/payments.hpp"
 #include "actors/wallet/sagas/payments_sagas.hpp"
 #include "sagas/engine/dsl.hpp"
-#include "actors/shared/processor/calls.hpp"
 
 namespace bv::payments_sagas {
 

@@ -1,4 +1,5 @@
 // An application is a named set of built-in domains that can be switched off (docs/operating/applications.md).
+// The primary service is an external service that the program supplies to the sagas of all domains.
 #pragma once
 
 #include <string>
@@ -6,17 +7,22 @@
 
 #include "sagas/engine/domain.hpp"
 
+namespace bv::sim {
+struct primary_service;
+}
+
 namespace bv {
 
 using app_names = std::vector<std::string>;
 
 /// Which applications a program hosts.
 struct app_choice {
-  app_names on;                  ///< sorted, with those that the chosen ones require
-  app_names by_default;          ///< what the program hosts if the user does not choose
-  bool is_explicit = false;      ///< the user has chosen
-  bool takes_payments = false;   ///< an application that is on calls the payment processor
-  std::vector<domain> off = {};  ///< the domains that are not hosted; their data may still be stored
+  app_names on;                        ///< sorted, with those that the chosen ones require
+  app_names by_default;                ///< what the program hosts if the user does not choose
+  bool is_explicit = false;            ///< the user has chosen
+  bool calls_primary_service = false;  ///< an application that is on calls it
+  std::vector<domain> off = {};        ///< the domains that are not hosted; their data may still be stored
+  const sim::primary_service* primary_service_double = nullptr;  ///< null: the simulator has none
 };
 
 /// The choice that produced the built-in domains among `hosted`. It is empty if there are none.

@@ -12,7 +12,7 @@ void draw_topology(plan& target, bool simple, chooser& random);
 /// Replaces the limits, latencies, clocks and client timeouts of a plan that has its topology.
 void draw_conditions(plan& target, chooser& random);
 
-/// Makes the payment processor and the other services slow or unreliable.
+/// Makes the primary service and the other services slow or unreliable.
 void draw_service_behaviour(plan& target, chooser& random);
 
 /// Whether a shard can have fewer voters than `replicas`.

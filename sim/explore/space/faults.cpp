@@ -170,7 +170,7 @@ fault fault_source::draw_on(const trigger& when, std::uint16_t node, fault_type 
   }
   processor_fault misbehaviour;
   misbehaviour.behaviour =
-      random_.percent(40) ? processor::response::approve : static_cast<processor::response>(random_.number(0, 3));
+      random_.percent(40) ? sagas::mock_response::approve : static_cast<sagas::mock_response>(random_.number(0, 3));
   // Half of the delays exceed the usual timeouts of calls.
   const auto delay_max = random_.percent(50) ? random_.log_time(1ms, 5s) : random_.log_time(8s, 60s);
   misbehaviour.answer_after = {delay_max / 2, delay_max};

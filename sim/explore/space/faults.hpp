@@ -9,7 +9,7 @@
 
 namespace bv::sim::space {
 
-/// Adds short faults of nodes, disks, clocks, links and the payment processor. They end with the chaos phase, so any
+/// Adds short faults of nodes, disks, clocks, links and the primary service. They end with the chaos phase, so any
 /// combination of them is survivable. One source uses a random subset of these kinds.
 class fault_source {
  public:
@@ -23,7 +23,7 @@ class fault_source {
   void add_episode(duration time);
   /// Up to two faults that wait for a probe which the operation reaches.
   void add_during_operation(const fault& operation);
-  /// One that makes the payment processor slow or unreliable, if the workload can call it.
+  /// One that makes the primary service slow or unreliable, if the workload can call it.
   void add_for_service(duration time);
   void add_on_probe();
   void add_on_event();

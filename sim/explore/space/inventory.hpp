@@ -33,7 +33,7 @@ struct inventory {
   duration saga_deadline_max{};                         ///< of the step lists, which the settle phase waits for
   bool has_sagas = false;
   /// Whether all of the domains are the platform's. Only then are they known to be idle between distant timers, and to
-  /// call the payment processor.
+  /// call the primary service.
   bool built_in = true;
   std::vector<std::string> warnings;
 };

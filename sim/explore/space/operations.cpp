@@ -6,10 +6,10 @@
 #include <vector>
 
 #include "runtime/cluster/features.hpp"
-#include "actors/shared/processor/calls.hpp"
 #include "sim/explore/space/clients.hpp"
 #include "sim/explore/space/conditions.hpp"
 #include "sim/explore/space/faults.hpp"
+#include "sim/plan/primary_service.hpp"
 
 namespace bv::sim::space {
 namespace {
@@ -42,7 +42,7 @@ void add_outage(plan& target, const inventory& domains, duration time, chooser& 
     subjects.emplace_back(outage_fault::one_node);
   if (domains.built_in) subjects.emplace_back(outage_fault::processor_name);
   for (const auto& response : target.responses)
-    if (response.service != processor::service_name && std::ranges::count(subjects, response.service) == 0)
+    if (response.service != primary_service_name(domains.hosted) && std::ranges::count(subjects, response.service) == 0)
       subjects.push_back(response.service);
   outage_fault outage;
   outage.target = random.element(subjects);

@@ -41,7 +41,7 @@ class misfortune {
       case mishap::disk_full: return disk_full_fault{while_of(milliseconds{8'000})};
       case mishap::processor: break;
     }
-    return processor_fault{static_cast<processor::response>(chance_.below(4)),
+    return processor_fault{static_cast<sagas::mock_response>(chance_.below(4)),
                            {{}, milliseconds{1'000 * chance_.below(10)}},
                            while_of(milliseconds{40'000})};
   }

@@ -5,10 +5,10 @@
 #include <set>
 #include <utility>
 
-#include "actors/shared/processor/calls.hpp"
 #include "sim/plan/command_body.hpp"
 #include "sim/plan/contract_names.hpp"
 #include "sim/plan/playbook.hpp"
+#include "sim/plan/primary_service.hpp"
 #include "sim/plan/probes.hpp"
 #include "sim/plan/scenario/format.hpp"
 #include "sim/plan/scenario/part_names.hpp"
@@ -32,7 +32,7 @@ class check {
     check_clients();
     for (std::size_t i = 0; i < what_.responses.size(); ++i) {
       at_ = part::response(i);
-      check_service(what_.responses[i].service, {processor::service_name});
+      check_service(what_.responses[i].service, {primary_service_name(what_.hosted)});
       if (const auto valid = check_response(what_, what_.responses[i]); !valid) complain(valid.error());
     }
     for (std::size_t i = 0; i < what_.call_expectations.size(); ++i) {

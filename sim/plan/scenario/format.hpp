@@ -105,7 +105,7 @@ void describe(Fields& f, clock_setting& c) {
 
 /// [processor]
 template <class Fields>
-void describe(Fields& f, processor::mock_options& p) {
+void describe(Fields& f, sagas::mock_options& p) {
   f.seed("seed", p.seed);
   describe_percent(f, "approve_percent", p.approve_percent);
   describe_percent(f, "fail_percent", p.fail_percent);

@@ -26,7 +26,7 @@ duration whole_milliseconds(const span& between, runtime::random_source chance) 
 
 std::vector<std::string_view> views(const std::vector<std::string>& texts) { return {texts.begin(), texts.end()}; }
 
-/// `when = { saga = "checkout", done = "reserve stock" }` is short for the event of that step.
+/// `when = { saga = "NAME", done = "STEP" }` is short for the event of that step.
 trigger::event_match read_when(table_reader block, std::uint32_t nth) {
   trigger::event_match match;
   match.nth = nth;
@@ -34,9 +34,8 @@ trigger::event_match read_when(table_reader block, std::uint32_t nth) {
   block.finish("\"when\"");
   const auto known = saga_names(block.all().hosted);
   if (!saga || done.has_value() == undone.has_value()) {
-    block.complain(
-        block.where(),
-        "\"when\" must have the form { saga = \"checkout\", done = \"reserve stock\" }, or use undone instead of done");
+    block.complain(block.where(),
+                   "\"when\" must have the form { saga = \"NAME\", done = \"STEP\" }, or use undone instead of done");
     return match;
   }
   const auto steps = saga_steps(block.all().hosted, *saga);

@@ -6,8 +6,8 @@
 #include "base/text/base64.hpp"
 #include "sagas/engine/http/callback.hpp"
 #include "sagas/engine/http/http_call.hpp"
-#include "actors/shared/processor/calls.hpp"
 #include "sim/plan/playbook.hpp"
+#include "sim/plan/primary_service.hpp"
 
 namespace bv::sim {
 namespace {
@@ -50,7 +50,7 @@ result<void> check_selection(const std::string& method, const std::string& path)
 }  // namespace
 
 bool is_http_service(const plan& what, std::string_view name) {
-  return name != processor::service_name && std::ranges::count(service_names(what.hosted), name) == 0 &&
+  return name != primary_service_name(what.hosted) && std::ranges::count(service_names(what.hosted), name) == 0 &&
          std::ranges::any_of(what.responses, [&](const service_response& response) {
            return response.service == name && has_http_keys(response);
          });
@@ -102,7 +102,7 @@ result<void> check_response(const plan& what, const service_response& response) 
     return {};
   }
   if (response.status != 0 && response.status < 200) return bad_value("\"status\" must be from 200 to 599");
-  if (response.behaviour == processor::response::decline)
+  if (response.behaviour == sagas::mock_response::decline)
     return bad_value("an HTTP service rejects a request with a status, such as status = 402");
   for (const auto& line : response.headers)
     if (const auto header = sagas::parse_header(line, false); !header) return bad_value(header.error().message);

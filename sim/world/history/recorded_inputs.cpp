@@ -37,6 +37,7 @@ class type_with_history final : public runtime::aggregate_type {
   }
 
   const schema::aggregate_contract& contract() const override { return rules_->contract(); }
+  runtime::failover_rules failover() const override { return rules_->failover(); }
   std::unique_ptr<runtime::entity_state> create() const override { return rules_->create(); }
   std::uint64_t revision() const override { return rules_->revision(); }
   result<void> replay(runtime::entity_state& state, bytes_view payload) const override {

@@ -71,13 +71,13 @@ void scripted_service::decide(const incoming& call, const sagas::service_handler
                            : failure(error_kind::conflict, "declined", message));
   }
   result<bytes> response;
-  switch (happens(scripted->fail_percent) ? processor::response::fail : scripted->behaviour) {
-    case processor::response::hang: return ignore(call.key);
-    case processor::response::fail: response = failure(unreachable()); break;
-    case processor::response::decline:
+  switch (happens(scripted->fail_percent) ? sagas::mock_response::fail : scripted->behaviour) {
+    case sagas::mock_response::hang: return ignore(call.key);
+    case sagas::mock_response::fail: response = failure(unreachable()); break;
+    case sagas::mock_response::decline:
       response = failure(error_kind::conflict, scripted->code, "the service rejected the request (simulated)");
       break;
-    case processor::response::approve:
+    case sagas::mock_response::approve:
       response = approve(call, *scripted);
       if (happens(scripted->lost_percent)) lose_response(call.key);
       break;

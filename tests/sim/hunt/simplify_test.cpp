@@ -217,7 +217,7 @@ TEST_CASE("simplify: faults become plain") {
   CHECK(plainest_action(slow_disk_fault{1s, {1ms, 50ms}}).write == span{50ms, 50ms});
   CHECK(plainest_action(clock_fault{{1h, 9}}).to.drift_ppm == 0);
   CHECK(plainest_action(clock_fault{{1h, 9}}).to.ahead_by <= 2s);
-  CHECK(plainest_action(processor_fault{processor::response::hang, {1s, 2s}, 9s}).answer_after == span{});
+  CHECK(plainest_action(processor_fault{sagas::mock_response::hang, {1s, 2s}, 9s}).answer_after == span{});
   CHECK(plainest_action(command_fault{{"cart/ada", "clear", "{}", 3}}).what.copies == 1);
 
   const auto link = plainest_action(link_fault{"clients", "n1", true, {{1s, 2s}, 30, 20, false}, 7s});

@@ -108,7 +108,7 @@ TEST_CASE("documentation: the defaults are those of the code") {
   check_defaults("## `[limits]`", bv::runtime::limits{});
   check_defaults("## `[regions]`", region_layout{});
   check_defaults("## `[network]`", link_conditions{});
-  check_defaults("## `[processor]`", bv::processor::mock_options{}, "seed");
+  check_defaults("## `[processor]`", bv::sagas::mock_options{}, "seed");
   check_defaults("## `[patience]`", patience{});
   check_defaults("## `[phases]`", phases{});
   check_defaults("## `[[clock]]`", clock_setting{});

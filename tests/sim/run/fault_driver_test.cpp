@@ -193,7 +193,7 @@ TEST_CASE("fault driver: a link is bad for a while, one way or both") {
 }
 
 TEST_CASE("fault driver: the processor misbehaves for a while") {
-  struck_world world({{.when = at(1s), .what = processor_fault{.behaviour = processor::response::fail, .lasts = 5s}}});
+  struck_world world({{.when = at(1s), .what = processor_fault{.behaviour = sagas::mock_response::fail, .lasts = 5s}}});
   const auto process = std::make_shared<int>();
   const auto line = world.here.world.processor().reached_from("n1", process);
   const auto ask = [&] {

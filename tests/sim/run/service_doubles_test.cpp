@@ -1,7 +1,7 @@
 // covers: sim/world/service_endpoint.cpp
+#include "actors/shared/processor/mock.hpp"
 #include "actors/shop/commerce/contracts/inventory.hpp"
 #include "sagas/engine/dsl.hpp"
-#include "actors/shared/processor/mock.hpp"
 #include "sim/hunt/shrink.hpp"
 #include "sim/plan/scenario/check_scenario.hpp"
 #include "sim/world/virtual_time.hpp"

@@ -1,3 +1,4 @@
+// covers: actors/shared/processor/sim/simulated_service.cpp
 #include "sim/world/processor_endpoint.hpp"
 
 #include <doctest/doctest.h>
@@ -14,7 +15,7 @@
 using namespace bv;
 using namespace bv::sim;
 using namespace std::chrono_literals;
-using processor::response;
+using response = sagas::mock_response;
 using errand = processor::operation;
 
 namespace {

@@ -1,11 +1,11 @@
 // A flash sale: every buyer claims one unit over HTTP, as quickly as the node answers. Then those who have one buy it.
 #include <algorithm>
 
+#include "actors/shared/processor/authorization.hpp"
 #include "actors/shop/commerce/contracts/cart.hpp"
 #include "actors/shop/commerce/contracts/inventory.hpp"
 #include "actors/shop/commerce/contracts/sale.hpp"
 #include "runtime/send_all.hpp"
-#include "actors/shared/processor/authorization.hpp"
 #include "tools/bench/harness/bench_nodes.hpp"
 #include "tools/bench/harness/http_load.hpp"
 #include "tools/bench/loads/checked_shop.hpp"

@@ -1,9 +1,9 @@
 // Checkouts with all that a real shop has, beside those of a shop without.
+#include "actors/shared/processor/authorization.hpp"
 #include "actors/shop/commerce/contracts/invoice_book.hpp"
 #include "actors/shop/commerce/contracts/promotion.hpp"
 #include "actors/shop/commerce/contracts/shop.hpp"
 #include "runtime/send_all.hpp"
-#include "actors/shared/processor/authorization.hpp"
 #include "tools/bench/loads/checkouts.hpp"
 #include "tools/bench/trade/trade.hpp"
 

@@ -13,8 +13,8 @@
 #include "protocols/rpc/local/local_client.hpp"
 #include "protocols/rpc/server/settings.hpp"
 #include "protocols/services/settings.hpp"
+#include "sagas/engine/resilience/mock_options.hpp"
 #include "sagas/engine/resilience/timer.hpp"
-#include "actors/shared/processor/authorization.hpp"
 #include "tools/server/lua/defined/lua_files.hpp"
 #include "tools/server/node/config/own_environment.hpp"
 #include "tools/server/node/data_folder/sample_data.hpp"
@@ -240,7 +240,7 @@ result<std::unique_ptr<embedded_node>> embedded_node::start(const embedded_optio
   config.of<rpc::settings>().enabled = false;
   config.cluster.shards = shards;
   BV_TRY(take_services(how, config));
-  config.of<processor::mock_options>().approve_percent = 100;  // what a tutorial shows happens every time
+  config.of<sagas::mock_options>().approve_percent = 100;  // what a tutorial shows happens every time
   made->log = std::make_unique<tools::logger>(tools::log_level::warning, tools::log_format::text, stderr);
   BV_ASSIGN(auto defined, definitions::open(config.node.data_dir));
   BV_ASSIGN(const auto written, read_lua_files(how.lua_files));

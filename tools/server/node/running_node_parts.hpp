@@ -7,7 +7,6 @@
 #include <string>
 #include <vector>
 
-#include "actors/shared/card_provider/adapter.hpp"
 #include "protocols/edge/door/door.hpp"
 #include "protocols/edge/worker_pool.hpp"
 #include "protocols/services/http_services.hpp"
@@ -17,7 +16,7 @@
 #include "storage/store.hpp"
 #include "tools/server/node/apps/stored_entities.hpp"
 #include "tools/server/node/cluster/cluster_start.hpp"
-#include "tools/server/node/data_folder/mock_payments.hpp"
+#include "tools/server/node/data_folder/outbound_checks.hpp"
 #include "tools/server/node/data_folder/run_marker.hpp"
 #include "tools/server/node/data_folder/stored_contracts.hpp"
 #include "tools/server/node/operations/backup_operation.hpp"
@@ -52,9 +51,8 @@ struct running_node::parts {
   storage::store store;
   runtime::scheduler actors;
   std::unique_ptr<sagas::timer> later;
-  std::unique_ptr<card_provider::adapter> cards;  ///< null: the mock takes them
+  std::vector<std::unique_ptr<edge::outbound_client>> outbound;
   services::http_services http_services;
-  const bool has_mock_payments = uses_mock_with_logins(config, whole);
   sagas::application hosted;
   cluster_seat seat;  ///< empty if the node is alone
   std::atomic<bool> wants_restart{false};

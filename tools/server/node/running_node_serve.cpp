@@ -19,6 +19,13 @@
 namespace bv::tools {
 namespace {
 
+std::vector<std::string> outbound_warning_codes(const program& hosted) {
+  std::vector<std::string> codes;
+  for (const auto* service : outbound_services_of(*hosted.protocols))
+    std::ranges::copy(service->warning_codes, std::back_inserter(codes));
+  return codes;
+}
+
 /// Requests are served before the sagas are attached, and the node is ready only afterwards.
 bool holds_payments(const runtime::node& node, const sagas::application& hosted) {
   return node.ready() && hosted.holds_calls();
@@ -64,7 +71,7 @@ result<void> running_node::parts::open_door() {
   auto with_events = behind.aggregates;
   std::ranges::copy(reserved.contracts(), std::back_inserter(with_events));
   BV_ASSIGN(stored_data, make_stored_data({behind.entities, store, *whole.domains, config.runtime, config.node.data_dir,
-                                           node->events().shard_count(), edge::contract_book(with_events)}));
+                                           node->events().shard_count(), edge::contract_book(with_events), reserved}));
   behind.stored = stored_data.get();
   behind.recent_spans = &node->tracing();
   behind.members = node->projection_of(runtime::members_projection::table_name);
@@ -98,17 +105,18 @@ edge::environment running_node::parts::surroundings() {
   around.operations = [this] { return operations(); };
   around.warnings = [this] { return warnings(); };
   around.staging_backup = [this] { return backup(backup_target::anywhere); };
-  if (!simulates_payments(config)) around.payment_provider = cards->name();
+  for (const auto& client : outbound) around.page_values.merge(client->page_values());
   around.apps = app_choice_of(*whole.domains).on;
-  if (!takes_payments(whole)) around.payment_provider.clear();
+  // Reserved even in a program without the application, because stored data may belong to such principals.
+  around.reserved_principal_prefixes = {"bv_device:"};
   around.is_passive = is_passive();
   if (region) around.region_report = [this] { return to_json(region->site().status()); };
   return around;
 }
 
 std::vector<std::string> running_node::parts::warnings() const {
-  auto codes = cards ? cards->key_problems() : std::vector<std::string>();
-  if (has_mock_payments) codes.emplace_back(mock_payments_code);
+  std::vector<std::string> codes;
+  for (const auto& client : outbound) std::ranges::copy(client->warnings(), std::back_inserter(codes));
   if (const auto health = check_health(whole); !health) codes.push_back(health.error().code);
   if (cluster_apps.differs() || region_apps.differs()) codes.emplace_back(app_agreement::code);
   if (protocols) protocols->add_warnings(codes);
@@ -129,7 +137,7 @@ std::vector<std::unique_ptr<admin::operation>> running_node::parts::operations()
   all.push_back(make_flight_operation(*flight));
   all.push_back(backup(backup_target::outside_data_dir));
   if (seat.links)
-    for (auto& one : make_cluster_operations(cluster_node())) all.push_back(std::move(one));
+    for (auto& one : make_cluster_operations(cluster_node(), cluster_apps)) all.push_back(std::move(one));
   if (region) all.push_back(make_region_operation(region->site()));
   all.push_back(make_read_models_operation(node->read_models()));
   protocols->offer(all);
@@ -160,7 +168,7 @@ std::string running_node::parts::metrics(edge::metrics_format format) {
                          .read_model_writes = store.tables->rows_written(),
                          .format = format,
                          .is_passive = is_passive(),
-                         .takes_payments = takes_payments(whole)});
+                         .outbound_warning_codes = outbound_warning_codes(whole)});
 }
 
 }  // namespace bv::tools

@@ -2,19 +2,16 @@
 #include <algorithm>
 #include <utility>
 
-#include "actors/shared/soap/provider.hpp"
-#include "actors/shared/stripe/provider.hpp"
 #include "protocols/edge/ids.hpp"
 #include "protocols/services/settings.hpp"
 #include "sagas/engine/http/callback.hpp"
-#include "actors/shared/processor/mock.hpp"
 #include "tools/server/node/apps/app_advice.hpp"
 #include "tools/server/node/apps/app_switch.hpp"
 #include "tools/server/node/config/region_settings.hpp"
 #include "tools/server/node/config/settings.hpp"
 #include "tools/server/node/data_folder/contract_rollback.hpp"
 #include "tools/server/node/data_folder/exposure.hpp"
-#include "tools/server/node/data_folder/mock_payments.hpp"
+#include "tools/server/node/data_folder/outbound_checks.hpp"
 #include "tools/server/node/data_folder/sample_data.hpp"
 #include "tools/server/node/operations/backup_operation.hpp"
 #include "tools/server/node/region/region_health.hpp"
@@ -52,26 +49,21 @@ runtime::note_handler without_apps_that_are_off(runtime::note_handler notes, con
   };
 }
 
-card_provider::key_status::listener key_problems_to(logger& log, const char* component) {
-  return [&log, component](const error& problem, bool resolved) {
-    const auto* message = resolved ? "a key works again" : "a key is missing or was rejected";
-    if (problem.code == "provider_failing")
-      message = resolved ? "the payment provider responds again" : "requests to the payment provider are failing";
-    log.write(resolved ? log_level::info : log_level::error, component, message,
-              {{"code", problem.code}, {"reason", problem.message}});
-  };
+using outbound_clients = std::vector<std::unique_ptr<edge::outbound_client>>;
+
+outbound_clients make_outbound_clients(const node_config& config, const program& hosted, const runtime::clock& time,
+                                       sagas::timer& later, logger& log) {
+  const auto write = [&log](runtime::note_level level, std::string_view component, std::string_view message,
+                            log_fields fields) { log.write(level_of(level), component, message, fields); };
+  outbound_clients clients;
+  for (const auto* service : outbound_services_of(*hosted.protocols))
+    clients.push_back(service->make(outbound_host_of(config, hosted), time, later, write));
+  return clients;
 }
 
-/// Null if the config enables none.
-std::unique_ptr<card_provider::adapter> make_card_provider(const config::values& config, const runtime::clock& time,
-                                                           sagas::timer& later, logger& log) {
-  if (auto gateway = soap::make_provider(config, time, later, key_problems_to(log, "soap"))) return gateway;
-  return stripe::make_provider(config, time, later, key_problems_to(log, "stripe"));
-}
-
-std::vector<std::shared_ptr<sagas::downstream>> with_payments(std::vector<std::shared_ptr<sagas::downstream>> services,
-                                                              std::shared_ptr<sagas::downstream> payments) {
-  if (payments) services.push_back(std::move(payments));
+std::vector<std::shared_ptr<sagas::downstream>> with_outbound(std::vector<std::shared_ptr<sagas::downstream>> services,
+                                                              const outbound_clients& clients) {
+  for (const auto& client : clients) services.push_back(client->downstream());
   return services;
 }
 
@@ -111,14 +103,9 @@ running_node::parts::parts(const node_config& chosen, program of, logger& to)
       region_apps(*whole.domains, reserved, notes_to(log, "region")),
       actors(chosen.node.threads, [&chosen](auto& system) { configure_networking(chosen, system); }),
       later(sagas::make_thread_timer()),
-      cards(make_card_provider(config.others, time, *later, log)),
+      outbound(make_outbound_clients(config, whole, time, *later, log)),
       http_services(config.others, time, *later, notes_to(log, "services")),
-      hosted(*whole.domains,
-             with_payments(http_services.all(),
-                           !takes_payments(whole) ? nullptr
-                           : cards                ? cards->service()
-                                   : processor::make_mock(config.of<processor::mock_options>(), time, *later)),
-             notes_to(log, "saga")) {}
+      hosted(*whole.domains, with_outbound(http_services.all(), outbound), notes_to(log, "saga")) {}
 
 /// Before the store is opened, because a role change truncates the log.
 result<void> running_node::parts::prepare_region(storage::store_options& on_disk) {
@@ -201,6 +188,7 @@ result<void> running_node::parts::make_node() {
                                 .cluster = {},
                                 .flight = flight};
   options.tracing = tracer;
+  options.handlers_can_change = true;
   BV_ASSIGN(options.settings, domain_settings(config, whole));
   if (seat.links) {
     seat.options.readiness = [this] { return ready->check().and_then([this] { return check_health(whole); }); };
@@ -312,8 +300,8 @@ result<std::unique_ptr<running_node>> running_node::start(const node_config& con
     log.write(log_level::info, "node", "hosting applications", {{"apps", to_toml_list(choice.on)}});
   for (const auto& warning : config.warnings) log.write(log_level::warning, "config", warning);
   note_exposure(config, made->whole, log);
-  note_mock_payments(config, made->whole, is_new, log);
-  if (made->cards) made->cards->start_key_checks();
+  if (is_new) write_outbound_markers(config, made->whole);
+  for (const auto& client : made->outbound) client->start();
   BV_ASSIGN(const auto history, made->adopt_folder(on_disk));
   made->protocols.emplace(made->whole.protocols, made->surroundings(), log);
   if (config.cluster.wanted()) BV_TRY(made->find_seat(history, cancelled));

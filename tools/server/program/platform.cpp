@@ -10,7 +10,7 @@ namespace bv::tools {
 program platform_with(std::vector<domain> own, app_catalog catalog) {
   std::ranges::move(catalog.domains_for({}), std::back_inserter(own));
   auto protocols = catalog.protocols;
-  std::ranges::copy(catalog.payment_providers, std::back_inserter(protocols));
+  std::ranges::copy(catalog.primary_service_protocols, std::back_inserter(protocols));
   // Lua is loaded last: its read models and sagas may use remote aggregates.
   return {.domains = std::make_shared<const std::vector<domain>>(std::move(own)),
           .protocols = std::make_shared<const std::vector<edge::protocol>>(std::move(protocols)),

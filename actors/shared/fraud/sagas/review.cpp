@@ -3,10 +3,10 @@
 
 #include "actors/shared/fraud/contracts/fraud_case.hpp"
 #include "actors/shared/fraud/fraud.hpp"
+#include "actors/shared/processor/calls.hpp"
 #include "actors/shared/risk/sagas/screening.hpp"
 #include "base/mutation.hpp"
 #include "sagas/engine/dsl.hpp"
-#include "actors/shared/processor/calls.hpp"
 
 namespace bv::fraud {
 namespace {

@@ -8,12 +8,12 @@
 #include <utility>
 
 #include "actors/shared/fraud/contracts/bv_fraud_view.hpp"
+#include "actors/shared/processor/contracts/dispute.hpp"
 #include "actors/shared/risk/rules/assess.hpp"
 #include "actors/shared/risk/rules/history.hpp"
 #include "actors/shop/commerce/contracts/cart.hpp"
 #include "actors/wallet/contracts/account.hpp"
 #include "actors/wallet/contracts/intent.hpp"
-#include "actors/shared/processor/contracts/dispute.hpp"
 #include "runtime/common/listing.hpp"
 #include "runtime/common/rows.hpp"
 #include "runtime/log/interest_in.hpp"

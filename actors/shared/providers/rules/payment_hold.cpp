@@ -72,5 +72,6 @@ std::optional<runtime::wake_up_at<command>> wake_up(const state& current) {
 }  // namespace bv::providers::payment_hold
 
 std::unique_ptr<bv::runtime::aggregate_type> bv::providers::make_payment_hold() {
-  return std::make_unique<runtime::typed_aggregate<payment_hold::contract>>();
+  return std::make_unique<runtime::typed_aggregate<payment_hold::contract>>(runtime::failover_rules{
+      .promotion_notice = "Payments are held until they are reconciled, and invoices start a new series."});
 }

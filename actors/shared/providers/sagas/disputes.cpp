@@ -3,14 +3,14 @@
 // Each event of a dispute starts one saga, which waits for that of the previous event. `open-dispute` and
 // `close-dispute` handle the events without a number, which version 0.2.0 can process too.
 
+#include "actors/shared/processor/calls.hpp"
+#include "actors/shared/processor/contracts/dispute.hpp"
 #include "actors/shared/providers/contracts/errands.hpp"
 #include "actors/shared/providers/rules/dispute_revision.hpp"
 #include "actors/shared/providers/sagas/sagas.hpp"
 #include "actors/shop/commerce/contracts/order.hpp"
 #include "actors/shop/commerce/contracts/payment.hpp"
-#include "actors/shared/processor/contracts/dispute.hpp"
 #include "sagas/engine/dsl.hpp"
-#include "actors/shared/processor/calls.hpp"
 
 namespace bv::providers {
 namespace {

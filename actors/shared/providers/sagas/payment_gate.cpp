@@ -6,6 +6,7 @@
 #include <set>
 #include <utility>
 
+#include "actors/shared/processor/calls.hpp"
 #include "actors/shared/providers/contracts/payment_hold.hpp"
 #include "actors/shared/providers/contracts/reconciliation.hpp"
 #include "actors/shared/providers/providers.hpp"
@@ -14,7 +15,6 @@
 #include "sagas/engine/dsl.hpp"
 #include "sagas/engine/resilience/guarded.hpp"
 #include "sagas/engine/resilience/service_gate.hpp"
-#include "actors/shared/processor/calls.hpp"
 
 namespace bv::providers {
 namespace {

@@ -1,9 +1,9 @@
 // A provider's adapter cannot name the payment's contract, which is in a higher layer, so it starts this saga.
 
+#include "actors/shared/processor/calls.hpp"
 #include "actors/shared/providers/sagas/sagas.hpp"
 #include "actors/shop/commerce/contracts/payment.hpp"
 #include "actors/shop/commerce/sagas/pay_out.hpp"
-#include "actors/shared/processor/calls.hpp"
 
 namespace bv::providers {
 namespace {

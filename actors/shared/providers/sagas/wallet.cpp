@@ -1,11 +1,11 @@
 // A wallet as a provider: one saga for each operation of the seam. An authorization is a hold on the customer's wallet
 // for the shop's account, and a capture sends it. What goes back is decided by the debit, and sent by one more saga.
 
+#include "actors/shared/processor/calls.hpp"
 #include "actors/shared/providers/contracts/debit.hpp"
 #include "actors/shared/providers/contracts/errands.hpp"
 #include "actors/shared/providers/sagas/sagas.hpp"
 #include "actors/wallet/sagas/calls.hpp"
-#include "actors/shared/processor/calls.hpp"
 
 namespace bv::providers {
 namespace {

@@ -3,9 +3,9 @@
 
 #include <doctest/doctest.h>
 
+#include "actors/shared/processor/calls.hpp"
 #include "actors/shared/soap/gateway.hpp"
 #include "actors/shop/commerce/tests/sagas/shop_world.hpp"
-#include "actors/shared/processor/calls.hpp"
 #include "tests/seeds.hpp"
 
 namespace bv::soap {

@@ -10,11 +10,11 @@
 #include <bitvelocity/workflow.hpp>
 #include <chrono>
 
+#include "actors/shared/processor/calls.hpp"
 #include "actors/shop/closing/closing.hpp"
 #include "actors/shop/closing/contracts/bv_closing.hpp"
 #include "actors/shop/closing/rules/days.hpp"
 #include "runtime/common/calendar.hpp"
-#include "actors/shared/processor/calls.hpp"
 
 namespace bv::closing {
 namespace {

@@ -8,6 +8,7 @@
 #include <chrono>
 #include <limits>
 
+#include "actors/shared/processor/charge_back.hpp"
 #include "actors/shared/providers/views/keys.hpp"
 #include "actors/shop/closing/contracts/bv_closing.hpp"
 #include "actors/shop/closing/rules/days.hpp"
@@ -18,7 +19,6 @@
 #include "actors/shop/commerce/views/sales.hpp"
 #include "actors/wallet/rules/account_names.hpp"
 #include "actors/wallet/views/accounts.hpp"
-#include "actors/shared/processor/charge_back.hpp"
 #include "runtime/common/listing.hpp"
 #include "runtime/common/rejection.hpp"
 

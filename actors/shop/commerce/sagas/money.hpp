@@ -4,9 +4,9 @@
 #include <optional>
 #include <string>
 
+#include "actors/shared/processor/calls.hpp"
 #include "actors/shop/commerce/contracts/means.hpp"
 #include "actors/shop/commerce/contracts/payment.hpp"
-#include "actors/shared/processor/calls.hpp"
 
 namespace bv::commerce_sagas {
 

@@ -5,8 +5,8 @@
 #include <string>
 #include <string_view>
 
-#include "actors/shop/commerce/contracts/payment.hpp"
 #include "actors/shared/processor/contracts/payment_processor.hpp"
+#include "actors/shop/commerce/contracts/payment.hpp"
 #include "sagas/engine/dsl.hpp"
 
 namespace bv::commerce_sagas {

@@ -110,6 +110,7 @@ steps = [
   { ask = "cart/seller-{n}", command = "addItem", optional = true, body = '{"sku": "B-{n}"}' },
 ]
 )"});
+  all.storms = {"swarm", "cluster_storm", "members_storm"};
   all.props_for = sim::session_shelves;
   all.record = sim::record_order;
   return std::make_shared<const sim::playbook>(std::move(all));

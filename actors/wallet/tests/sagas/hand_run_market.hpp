@@ -2,12 +2,12 @@
 
 #include <string>
 
+#include "actors/shared/processor/mock.hpp"
 #include "actors/wallet/contracts/account.hpp"
 #include "actors/wallet/contracts/barcode.hpp"
 #include "actors/wallet/contracts/intent.hpp"
 #include "actors/wallet/contracts/limits.hpp"
 #include "actors/wallet/payments.hpp"
-#include "actors/shared/processor/mock.hpp"
 #include "tests/sagas/hand_run_node.hpp"
 
 namespace bv::test {

@@ -73,7 +73,7 @@ TEST_CASE("check: an entity is of a type that there is, and well named") {
   CHECK(wrong_step(view_step{"crat/ada"}) ==
         "plan_entity: there is no aggregate \"crat\"; did you mean \"cart\"? (client ada, step 2)");
   CHECK(wrong_step(view_step{"ordr/1"}).find("did you mean \"order\"?") != std::string::npos);
-  CHECK(wrong_step(view_step{"ada"}).find("type/id, such as \"cart/ada\"") != std::string::npos);
+  CHECK(wrong_step(view_step{"ada"}).find("type/id, such as \"counter/c1\"") != std::string::npos);
   CHECK(wrong_step(view_step{.entity = "order/o-1", .keep = "statsu"}).find("did you mean \"status\"?") !=
         std::string::npos);
   CHECK(wrong_step(view_step{"cart/a da"}).starts_with("plan_entity: \"cart/a da\": "));

@@ -233,7 +233,7 @@ fault = [
                                          bit_rot_fault{},
                                          clock_fault{{3s, 7}},
                                          link_fault{"clients", "n1", true, {link_conditions{}.delay, 0, 0, true}, 2s},
-                                         processor_fault{bv::processor::response::hang, {1s, 2s}, 2s},
+                                         processor_fault{bv::sagas::mock_response::hang, {1s, 2s}, 2s},
                                          stop_fault{4s},
                                          command_fault{{"order/o-1", "cancel", R"({"reason": "x"})", 2, false}}};
   REQUIRE(made.faults.size() == wanted.size());

@@ -63,7 +63,7 @@ TEST_CASE("write: nothing that a plan can say is forgotten") {
       {{.at = 48s}, 3, bit_rot_fault{}},
       {{.at = 48s}, 3, clock_fault{{54s, 55}}},
       {{.at = 48s}, 3, link_fault{"n1", "n2", true, {{56s, 57s}, 58, 59, true}, 60s}},
-      {{.at = 48s}, 3, processor_fault{bv::processor::response::fail, {61s, 62s}, 63s}},
+      {{.at = 48s}, 3, processor_fault{bv::sagas::mock_response::fail, {61s, 62s}, 63s}},
       {{.at = 48s}, 3, command_fault{{"cart/ada", "clear", "{ }", 64, true}}},
       {{.on_write = trigger::journal_write{65, trigger::write_moment::after}}, 3, crash_fault{66s, unsynced::kept}},
       {{.on_event = trigger::event_match{"a.b", "c", "d", "e", 67}}, 3, disk_error_fault{68s}},

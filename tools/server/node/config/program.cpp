@@ -5,9 +5,9 @@
 #include <map>
 #include <utility>
 
+#include "protocols/edge/outbound.hpp"
 #include "protocols/services/settings.hpp"
 #include "sagas/engine/linking/link_domains.hpp"
-#include "actors/shared/processor/calls.hpp"
 #include "tools/server/node/config/config.hpp"
 
 namespace bv::tools {
@@ -62,14 +62,17 @@ result<program> with_apps(program of, const std::optional<app_names>& chosen) {
 
   auto protocols = of.catalog->protocols;
   std::erase_if(protocols, [&](const edge::protocol& candidate) { return !is_hosted(candidate.apps, on); });
-  if (takes_payments(of)) std::ranges::copy(of.catalog->payment_providers, std::back_inserter(protocols));
+  if (app_choice_of(*of.domains).calls_primary_service)
+    std::ranges::copy(of.catalog->primary_service_protocols, std::back_inserter(protocols));
   of.protocols = std::make_shared<const std::vector<edge::protocol>>(std::move(protocols));
   return of;
 }
 
-bool takes_payments(const program& hosted) {
-  const auto& choice = app_choice_of(*hosted.domains);
-  return !choice.is_explicit || choice.takes_payments;
+std::vector<const edge::outbound_service*> outbound_services_of(const std::vector<edge::protocol>& protocols) {
+  std::vector<const edge::outbound_service*> found;
+  for (const auto& protocol : protocols)
+    if (protocol.outbound) found.push_back(protocol.outbound.get());
+  return found;
 }
 
 result<void> check_health(const program& hosted) {
@@ -93,7 +96,8 @@ result<program> with_loaded_domains(program of, const node_config& config, const
   BV_TRY(check_names(all));
   BV_TRY(check_schedules(all));
   BV_ASSIGN(all, sagas::link_domains(std::move(all), notes));
-  std::vector<std::string> service_names{std::string(processor::service_name)};
+  std::vector<std::string> service_names;
+  for (const auto* service : outbound_services_of(*of.protocols)) service_names.push_back(service->name);
   for (const auto& hosted : all)
     for (const auto& service : hosted.services) service_names.push_back(service->name());
   for (const auto& name : service_names)

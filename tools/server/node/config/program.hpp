@@ -52,8 +52,8 @@ struct program {
 /// unchanged. Error `app_unknown`.
 result<program> with_apps(program of, const std::optional<app_names>& chosen);
 
-/// Whether the sagas can call the payment processor.
-bool takes_payments(const program& hosted);
+/// They live as long as `protocols`.
+std::vector<const edge::outbound_service*> outbound_services_of(const std::vector<edge::protocol>& protocols);
 
 /// The error of the first of its health checks that fails.
 result<void> check_health(const program& hosted);

@@ -7,11 +7,8 @@
 #include <iterator>
 #include <utility>
 
-#include "actors/shared/soap/settings.hpp"
-#include "actors/shared/stripe/settings.hpp"
 #include "protocols/cluster/certificates/certificates.hpp"
-#include "actors/shared/processor/mock.hpp"
-#include "tools/server/node/config/payment_settings.hpp"
+#include "protocols/edge/outbound.hpp"
 #include "tools/server/node/config/region_settings.hpp"
 
 namespace bv::tools {
@@ -241,19 +238,6 @@ config::table door_table() {
       .key("all_percent", integer(1, 100), &shares::all_percent);
 }
 
-config::table payments_table() {
-  auto table = processor::mock_table();
-  const config::table own =
-      table_of<payment_settings>(table.name).key("allow_mock", config::boolean(), &payment_settings::allow_mock);
-  table.keys.insert(table.keys.begin(), own.keys.begin(), own.keys.end());
-  table.check = [](const config::values& all) -> config::problems {
-    if (!all.of<soap::settings>().enabled || !all.of<stripe::settings>().enabled) return {};
-    return {{error_kind::invalid, "config_value", "a node has one payment provider: disable [soap] or [stripe]",
-             "[soap] enabled"}};
-  };
-  return table;
-}
-
 config::table log_table() {
   return table_of<log_settings>("log")
       .key("level",
@@ -293,7 +277,7 @@ std::vector<config::table> tables_of(const program& of) {
     all.insert(all.end(), one.more_settings.begin(), one.more_settings.end());
   }
   for (auto make : {cluster_table, region_table, storage_table, retention_table, runtime_table}) all.push_back(make());
-  if (takes_payments(of)) all.push_back(payments_table());
+  for (const auto* service : outbound_services_of(*of.protocols)) all.push_back(service->settings);
   for (const auto& one : *of.domains)
     for (const auto& chosen : one.configurations) all.push_back(chosen.table);
   for (const auto& source : of.sources) all.push_back(source.settings);

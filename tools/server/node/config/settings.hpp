@@ -11,7 +11,7 @@
 
 namespace bv::tools {
 
-/// All tables of the config file: the node's own, those of its protocols, of its domains and of the payment processor.
+/// All tables of the config file: the node's own, those of its protocols, of its domains and of its outbound services.
 /// They are all there is: the parser, the environment, the suggestions and the test of the operators' reference read them.
 std::vector<config::table> tables_of(const program& of);
 /// The tables of the applications that `[node] apps` has switched off.

@@ -6,7 +6,7 @@
 
 #include "protocols/edge/listening_socket.hpp"
 #include "protocols/tls/settings.hpp"
-#include "tools/server/node/data_folder/mock_payments.hpp"
+#include "tools/server/node/data_folder/outbound_checks.hpp"
 
 namespace bv::tools {
 namespace {
@@ -65,7 +65,8 @@ config_problems check_exposure(const node_config& config, const program& of) {
     if (port.plaintext && port.requires_tls)
       problems.push_back({error_kind::invalid, "insecure_listen",
                           port.description + ": set its certificate and key, or insecure = true", source_of(config)});
-  if (const auto allowed = check_mock_payments(config, of); !allowed) problems.push_back(allowed.error());
+  if (const auto allowed = check_outbound_services(config, of); !allowed)
+    problems.emplace_back(allowed.error()).context = source_of(config);
   return problems;
 }
 

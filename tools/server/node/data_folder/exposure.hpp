@@ -10,7 +10,7 @@ namespace bv::tools {
 // if the config says that this is meant. Earlier releases did not ask, and an upgrade must not keep a node from starting:
 // a data folder of theirs is let through with a warning, until it has once been started with a config that needs none.
 
-/// `open_to_network` for each protocol that keeps the node from starting, and `mock_payments`.
+/// `open_to_network` for each protocol that keeps the node from starting, and the error of an outbound service.
 config_problems check_exposure(const node_config& config, const program& of);
 
 /// At the start, once the data folder is the node's own: warns, or leaves the file `guarded` there.

@@ -192,7 +192,7 @@ std::string render_metrics(const measured_parts& parts) {
     page.gauges("not_ready", "1 for the reason that the node is not ready.", "reason", {{parts.not_ready_because, 1}});
   metrics_page::labelled warnings;
   std::vector codes{"apps_differ", "connector_failing", "handler_unavailable", "secret_unavailable"};
-  if (parts.takes_payments) codes.insert(codes.end(), {"mock_payments", "provider_failing", "provider_key_refused"});
+  for (const auto& code : parts.outbound_warning_codes) codes.push_back(code.c_str());
   for (const char* const code : codes)
     warnings.emplace_back(code, std::ranges::count(parts.warnings, code) > 0 ? 1 : 0);
   page.gauges("warning", "1 while /readyz reports this warning.", "code", warnings);

@@ -34,7 +34,7 @@ struct measured_parts {
   std::uint64_t read_model_writes = 0;
   edge::metrics_format format = edge::metrics_format::prometheus;
   bool is_passive = false;  ///< its region is not the primary, so it is expected to lead no shard
-  bool takes_payments = true;
+  std::vector<std::string> outbound_warning_codes = {};  ///< those that the outbound services can report
 };
 
 std::string render_metrics(const measured_parts& parts);

@@ -5,6 +5,7 @@
 #include "actors/shared/fraud/contracts/bv_fraud_view.hpp"
 #include "actors/shared/fraud/fraud.hpp"
 #include "actors/shared/models/contracts/model.hpp"
+#include "actors/shared/processor/contracts/dispute.hpp"
 #include "actors/shared/risk/contracts/fraud_policy.hpp"
 #include "actors/shop/commerce/commerce.hpp"
 #include "actors/shop/commerce/contracts/cart.hpp"
@@ -13,7 +14,6 @@
 #include "actors/shop/commerce/contracts/payment.hpp"
 #include "actors/shop/commerce/contracts/product.hpp"
 #include "actors/wallet/tests/sagas/hand_run_market.hpp"
-#include "actors/shared/processor/contracts/dispute.hpp"
 
 namespace bv::models {
 bv::domain domain();

@@ -2,6 +2,8 @@
 // covers: actors/shared/providers/sagas/reconciliation.cpp actors/shared/processor/calls.cpp
 // covers: actors/shared/providers/sagas/refund_reports.cpp actors/shared/providers/views/failed_refunds.cpp
 // covers: actors/shop/commerce/sagas/pay_out.cpp actors/shop/commerce/rules/orders/refund_reports.cpp
+#include "actors/shared/processor/calls.hpp"
+#include "actors/shared/processor/contracts/dispute.hpp"
 #include "actors/shared/providers/contracts/differences.hpp"
 #include "actors/shared/providers/contracts/errands.hpp"
 #include "actors/shared/providers/contracts/failed_refunds.hpp"
@@ -11,8 +13,6 @@
 #include "actors/shop/commerce/contracts/payment.hpp"
 #include "actors/shop/commerce/contracts/product.hpp"
 #include "actors/wallet/tests/sagas/hand_run_market.hpp"
-#include "actors/shared/processor/contracts/dispute.hpp"
-#include "actors/shared/processor/calls.hpp"
 
 namespace bv::providers {
 bv::domain domain();

@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
+#include "actors/shared/processor/charge_back.hpp"
 #include "actors/shop/commerce/rules/orders/refund_parts.hpp"
 #include "base/mutation.hpp"
 #include "base/overloaded.hpp"
-#include "actors/shared/processor/charge_back.hpp"
 #include "runtime/refusal.hpp"
 
 namespace bv::commerce::order {

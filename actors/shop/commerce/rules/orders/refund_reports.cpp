@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
+#include "actors/shared/processor/charge_back.hpp"
 #include "actors/shop/commerce/rules/orders/decisions.hpp"
 #include "actors/shop/commerce/rules/orders/refund_parts.hpp"
 #include "actors/shop/commerce/rules/pricing/shares.hpp"
-#include "actors/shared/processor/charge_back.hpp"
 
 namespace bv::commerce::order {
 namespace {

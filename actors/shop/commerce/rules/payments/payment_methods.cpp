@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <chrono>
 
+#include "actors/shared/processor/payment_page.hpp"
 #include "actors/shop/commerce/rules/shop_rules.hpp"
 #include "actors/shop/commerce/views/offers.hpp"
-#include "actors/shared/processor/payment_page.hpp"
 #include "runtime/common/rejection.hpp"
 #include "runtime/upgrading.hpp"
 

@@ -5,8 +5,8 @@
 
 #include <algorithm>
 
-#include "actors/shop/commerce/rules/refunds/refunds.hpp"
 #include "actors/shared/processor/charge_back.hpp"
+#include "actors/shop/commerce/rules/refunds/refunds.hpp"
 #include "runtime/common/money.hpp"
 #include "runtime/refusal.hpp"
 

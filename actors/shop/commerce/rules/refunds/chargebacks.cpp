@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
-#include "actors/shop/commerce/rules/refunds/refunds.hpp"
 #include "actors/shared/processor/charge_back.hpp"
+#include "actors/shop/commerce/rules/refunds/refunds.hpp"
 #include "runtime/common/money.hpp"
 
 namespace bv::commerce::payment {

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "actors/shared/processor/charge_back.hpp"
 #include "base/assert.hpp"
 #include "base/mutation.hpp"
-#include "actors/shared/processor/charge_back.hpp"
 #include "runtime/common/rolling_upgrade.hpp"
 #include "runtime/refusal.hpp"
 

@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
+#include "actors/shared/processor/charge_back.hpp"
 #include "actors/shop/commerce/rules/order_refunds.hpp"
 #include "actors/shop/commerce/rules/refunds/refunds.hpp"
 #include "actors/shop/commerce/views/orders_by_customer.hpp"
-#include "actors/shared/processor/charge_back.hpp"
 #include "runtime/common/money.hpp"
 #include "runtime/refusal.hpp"
 

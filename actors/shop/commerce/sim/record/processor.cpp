@@ -23,7 +23,7 @@ namespace bv::sim {
 namespace {
 
 using namespace std::chrono_literals;
-using processor::response;
+using response = sagas::mock_response;
 namespace inventory = commerce::inventory;
 namespace order = commerce::order;
 namespace payment = commerce::payment;

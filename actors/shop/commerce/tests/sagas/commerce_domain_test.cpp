@@ -6,11 +6,11 @@
 #include <algorithm>
 #include <set>
 
+#include "actors/shared/processor/mock.hpp"
 #include "actors/shop/commerce/contracts/cart.hpp"
 #include "actors/shop/commerce/contracts/inventory.hpp"
 #include "actors/shop/commerce/contracts/order.hpp"
 #include "actors/shop/commerce/contracts/product.hpp"
-#include "actors/shared/processor/mock.hpp"
 #include "tests/sagas/hand_run_node.hpp"
 
 using namespace bv;

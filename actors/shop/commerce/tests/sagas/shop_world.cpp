@@ -1,9 +1,9 @@
 #include "actors/shop/commerce/tests/sagas/shop_world.hpp"
 
+#include "actors/shared/processor/calls.hpp"
 #include "actors/shop/commerce/rules/lines.hpp"
 #include "base/assert.hpp"
 #include "base/hash.hpp"
-#include "actors/shared/processor/calls.hpp"
 #include "tests/runtime/no_facts.hpp"
 
 namespace bv::commerce_sagas::testing {

@@ -6,13 +6,13 @@
 #include <string>
 #include <vector>
 
+#include "actors/shared/processor/mock.hpp"
 #include "actors/shop/commerce/commerce.hpp"
 #include "actors/shop/commerce/contracts/cart.hpp"
 #include "actors/shop/commerce/contracts/inventory.hpp"
 #include "actors/shop/commerce/contracts/order.hpp"
 #include "actors/shop/commerce/contracts/payment.hpp"
 #include "actors/shop/commerce/sagas/commerce_sagas.hpp"
-#include "actors/shared/processor/mock.hpp"
 #include "tests/sagas/engine/saga_world.hpp"
 
 namespace bv::commerce_sagas::testing {

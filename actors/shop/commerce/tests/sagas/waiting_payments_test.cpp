@@ -2,12 +2,12 @@
 // covers: actors/shop/commerce/rules/payments/payment_waits.cpp
 #include <doctest/doctest.h>
 
+#include "actors/shared/processor/calls.hpp"
 #include "actors/shop/commerce/rules/payments/payment_methods.hpp"
 #include "actors/shop/commerce/tests/sagas/shop_world.hpp"
 #include "actors/shop/commerce/tests/trade/open_shop.hpp"
 #include "include/bitvelocity/testing.hpp"
 #include "runtime/upgrading.hpp"
-#include "actors/shared/processor/calls.hpp"
 
 namespace bv::commerce_sagas::testing {
 namespace {

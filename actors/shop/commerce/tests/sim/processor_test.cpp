@@ -5,7 +5,7 @@
 using namespace bv;
 using namespace bv::sim;
 using namespace bv::sim::testing;
-using processor::response;
+using response = sagas::mock_response;
 
 namespace {
 

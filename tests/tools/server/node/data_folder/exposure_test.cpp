@@ -1,4 +1,5 @@
-// covers: tools/server/node/data_folder/mock_payments.cpp
+// covers: tools/server/node/data_folder/outbound_checks.cpp
+// covers: actors/shared/payment_protocols.cpp actors/shared/card_provider/payments_protocol.cpp
 #include "tools/server/node/data_folder/exposure.hpp"
 
 #include <doctest/doctest.h>
@@ -6,7 +7,7 @@
 #include <filesystem>
 
 #include "tests/tools/server/node/kept_log.hpp"
-#include "tools/server/node/data_folder/mock_payments.hpp"
+#include "tools/server/node/data_folder/outbound_checks.hpp"
 #include "tools/server/program/whole_program.hpp"
 
 namespace bv::tools {
@@ -91,10 +92,17 @@ TEST_CASE("exposure: a new installation with a public URL must allow the mock pa
 
   kept_log log;
   std::filesystem::create_directory(folder.path + "/log");
-  note_mock_payments(folder.with(in_public), whole_program(), false, log.log());
+  const auto config = folder.with(in_public);
+  const runtime::system_clock time{};
+  const auto timer = sagas::make_thread_timer();
+  const auto write = [&](runtime::note_level, std::string_view component, std::string_view message, log_fields fields) {
+    log.log().write(log_level::warning, component, message, fields);
+  };
+  for (const auto* service : outbound_services_of(*whole_program().protocols))
+    service->make(outbound_host_of(config, whole_program()), time, *timer, write)->start();
   CHECK(log.text().find("mock_payments") != std::string::npos);
   CHECK(folder.refusal_of(in_public).empty());
-  note_mock_payments(folder.with(""), whole_program(), true, log.log());
+  write_outbound_markers(folder.with(""), with_apps(whole_program(), app_names()).value());
   CHECK_FALSE(folder.refusal_of(in_public).empty());
 }
 

@@ -1,0 +1,12 @@
+#pragma once
+
+#include <vector>
+
+#include "protocols/edge/protocol.hpp"
+
+namespace bv {
+
+/// The payment processor with all its providers: Stripe, a SOAP gateway and the mock.
+std::vector<edge::protocol> payment_protocols();
+
+}  // namespace bv

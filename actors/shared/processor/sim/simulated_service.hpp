@@ -1,0 +1,10 @@
+#pragma once
+
+#include "sim/plan/primary_service.hpp"
+
+namespace bv::processor {
+
+/// The mock payment processor as the simulator's primary service.
+const sim::primary_service& simulated_service();
+
+}  // namespace bv::processor

@@ -3,9 +3,9 @@ import re
 
 # The top-level folders, lowest first.
 TOP_FOLDERS = ["base", "storage", "runtime", "sagas", "sim", "protocols", "include", "actors", "tools"]
-# (files, header): the only includes of public headers from below include/. The last is a user's program; the others implement the header.
+# (files, header): the only includes of public headers from below include/. They implement the header.
 PUBLIC_HEADER_USERS = [("sagas/library/*.cpp", "*.hpp"), ("sim/checkers/public_invariants.cpp", "system_invariant.hpp"),
-                       ("sim/plan/public_playbook.hpp", "invariant.hpp"), ("protocols/caf_gateway/example/order.cpp", "caf_gateway.hpp")]
+                       ("sim/plan/public_playbook.hpp", "invariant.hpp")]
 
 # Domains and adapters are in several places. The tables below call them `domains/NAME` and `adapters/NAME`, wherever they are.
 ADAPTER_FOLDER = re.compile(r"actors/(?:shared/(stripe|soap|card_provider)|(\w+)/adapters)/")
@@ -45,10 +45,10 @@ CONTRACT_HEADER = re.compile(r"^(domains/\w+/contracts/\w+|base/schema/common)\.
 PUBLIC_OR_STANDARD = re.compile(r"^(bitvelocity/\w+\.hpp|\w+)$")
 
 # Sources that no build file names, and who builds them.
-BUILT_ELSEWHERE = {"protocols/rpc/example/*": "tests/e2e/client_library_test.py, as a user does",
+BUILT_ELSEWHERE = {"docs/examples/clients/cart.cpp": "tests/e2e/client_library_test.py, as a user does",
                    "tools/huge_pages.cpp": "tools/builds.py, before the first compiler runs",
                    "tests/e2e/client_driver.cpp": "tests/e2e/client_library_test.py, with the installed library",
-                   "protocols/caf_gateway/example/*": "tests/e2e/caf_gateway_test.py, as a user does",
+                   "docs/examples/clients/order.cpp": "tests/e2e/caf_gateway_test.py, as a user does",
                    "tests/protocols/caf_gateway/caf_driver.cpp": "tests/e2e/caf_gateway_test.py, with the public header",
                    "tests/e2e/remote_project/*": "a node reads these contracts when it starts",
                    "tools/probe/*": "tools/probe/run, for whichever program is measured",

@@ -14,7 +14,7 @@ for (const [, path, text] of execFileSync(mirrorProgram, [mirrored, "protos"], {
 const curl = (server, method, request, ...words) => buf("curl", "--protocol", "grpc", "--http2-prior-knowledge", "-H", "X-User-Id: boss", "-d", JSON.stringify(request), ...words, `${server.url}/${method}`);
 
 test("nothing breaks the released files; a field with another number would", async () => {
-  const against = (tried) => buf("breaking", tried, "--against", join(root, "protocols/grpc/golden"));
+  const against = (tried) => buf("breaking", tried, "--against", join(root, "tests/protocols/grpc/golden"));
   const { code, stdout, stderr } = await against(shop);
   assert.equal(code, 0, stdout + stderr);
   const file = join(folder, "changed/ecommerce/cart/v1/cart.proto");

@@ -4,7 +4,7 @@ import { Avatar } from "../../../../protocols/web/design/social/avatar";
 import { Badge } from "../../../../protocols/web/design/states";
 import { bolt } from "../../../../protocols/web/design/admin/icons";
 import { count, money } from "../../../../protocols/web/shared/format";
-import { Countdown } from "../../../../protocols/web/design/countdown";
+import { Countdown } from "../../../shared/web/countdown";
 import { hasPage } from "../../../../protocols/web/shared/who";
 import type { Sale } from "../types";
 

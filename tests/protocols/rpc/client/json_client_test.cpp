@@ -1,4 +1,4 @@
-// covers: protocols/rpc/example/cart.cpp (tests/e2e/client_library_test.py builds and runs it)
+// covers: docs/examples/clients/cart.cpp (tests/e2e/client_library_test.py builds and runs it)
 #include "protocols/rpc/json_client.hpp"
 
 #include <doctest/doctest.h>

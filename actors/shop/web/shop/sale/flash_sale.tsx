@@ -13,7 +13,7 @@ import { Stepper } from "../cart/stepper";
 import { bolt } from "../icons";
 import { unrecognized } from "../shopper";
 import { language } from "../words/language";
-import { Countdown } from "../../../../../protocols/web/design/countdown";
+import { Countdown } from "../../../../shared/web/countdown";
 import { timeOf } from "./sales";
 
 const readOutEveryMs = 60_000;

@@ -8,7 +8,7 @@ import { askArticle, productAddress } from "../catalogue/articles";
 import { Picture, Price } from "../catalogue/parts";
 import { bolt } from "../icons";
 import { language } from "../words/language";
-import { Countdown } from "../../../../../protocols/web/design/countdown";
+import { Countdown } from "../../../../shared/web/countdown";
 import { askSales, timeOf } from "./sales";
 
 interface Featured {

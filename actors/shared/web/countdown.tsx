@@ -1,7 +1,7 @@
 import type { JSX } from "preact";
 import { useEffect, useState } from "preact/hooks";
-import { visible } from "../shared/use_events";
-import { t } from "../shared/words";
+import { visible } from "../../../protocols/web/shared/use_events";
+import { t } from "../../../protocols/web/shared/words";
 
 const dayMs = 86_400_000;
 

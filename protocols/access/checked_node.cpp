@@ -50,6 +50,12 @@ result<void> check_no_ciphertext_for_saga(const runtime::command_request& reques
   return failure(error_kind::invalid, "ciphertext_not_allowed", "a command to a saga must not contain `sealed:`");
 }
 
+settings access_settings_of(const edge::environment& around) {
+  auto chosen = around.config.of<settings>();
+  chosen.reserved_principal_prefixes = around.reserved_principal_prefixes;
+  return chosen;
+}
+
 }  // namespace
 
 /// Holds back commands that would do harm. A node of an earlier version knows no people, and would take "bob by sam" for
@@ -86,37 +92,48 @@ class checked_node::careful_gateway final : public runtime::gateway {
   std::atomic<bool> upgraded_;
 };
 
+result<void> expected_key_file::check_may_create() const {
+  if (!fingerprint.empty())
+    return failure(error_kind::invalid, "wrong_key_file",
+                   "the key file for this data is missing; restore it from your copy", path);
+  if (is_passive)
+    return failure(error_kind::invalid, "key_file_unreadable",
+                   "a node of a follower region needs a copy of the primary region's key file", path);
+  if (is_in_cluster)
+    return failure(error_kind::invalid, "key_file_unreadable",
+                   "all nodes of a cluster need a copy of the same key file; create it with `bv access init FILE`",
+                   path);
+  return {};
+}
+
+result<void> expected_key_file::check_matches(const keyring& keys) const {
+  if (!fingerprint.empty() && fingerprint != keys.fingerprint())
+    return failure(error_kind::invalid, "wrong_key_file", "this data belongs to another key file", path);
+  return {};
+}
+
 result<std::shared_ptr<checked_node>> checked_node::make(const edge::environment& around, const edge::node_behind& node,
                                                          const role_book& roles) {
   const auto my_keys = query_named(node, "MyKeys");
   if (!my_keys) return config::refused("auth mode jwt needs a program that includes the identity domain");
   const auto& path = around.config.of<settings>().key_file;
   BV_ASSIGN(const auto belongs_to, key_file_of(node.events));
+  const expected_key_file expected{path, belongs_to, around.is_passive, node.others != nullptr};
   if (std::error_code absent; !std::filesystem::exists(path, absent)) {
-    if (!belongs_to.empty())
-      return failure(error_kind::invalid, "wrong_key_file",
-                     "the key file for this data is missing; restore it from your copy", path);
-    if (around.is_passive)
-      return failure(error_kind::invalid, "key_file_unreadable",
-                     "a node of a follower region needs a copy of the primary region's key file", path);
-    if (node.others)
-      return failure(error_kind::invalid, "key_file_unreadable",
-                     "all nodes of a cluster need a copy of the same key file; create it with `bv access init FILE`",
-                     path);
+    BV_TRY(expected.check_may_create());
     BV_TRY(key_file::create(path));
     around.warn("a key file was created; keep a copy separate from the backups: without it no account can be read",
                 {{"file", path}});
   }
   BV_ASSIGN(auto file, key_file::open(path));
   auto made = std::make_shared<checked_node>(around, node, roles, std::move(file), my_keys);
-  if (!belongs_to.empty() && belongs_to != made->keys_->fingerprint())
-    return failure(error_kind::invalid, "wrong_key_file", "this data belongs to another key file", path);
+  BV_TRY(expected.check_matches(*made->keys_));
   return made;
 }
 
 checked_node::checked_node(const edge::environment& around, const edge::node_behind& node, const role_book& roles,
                            std::unique_ptr<key_file> file, std::shared_ptr<const runtime::query_handler> my_keys)
-    : chosen_(around.config.of<settings>()),
+    : chosen_(access_settings_of(around)),
       warn_(around.warn),
       ready_(around.ready),
       is_passive_(around.is_passive),

@@ -89,7 +89,7 @@ config::problems check_sink(const settings& all, const std::string& name) {
   auto problems = connector::check(sink.common);
   const bool shares_exchange = std::ranges::any_of(
       all.sinks, [&](const auto& other) { return other.first != name && other.second.exchange == sink.exchange; });
-  require_that(problems, !sink.exchange.empty(), "", "it needs an exchange, such as \"shop.events\"");
+  require_that(problems, !sink.exchange.empty(), "", "it needs an exchange, such as \"app.events\"");
   require_that(problems, sink.queue.empty() || sink.declare, "queue", "it needs declare = true");
   require_that(problems, sink.queue.empty() || !shares_exchange, "queue",
                "it would also receive the events of another connector; give this connector its own exchange");
@@ -100,7 +100,7 @@ config::problems check_sink(const settings& all, const std::string& name) {
 
 config::problems check_source(const source_settings& source) {
   auto problems = connector::inbound::check(source.common);
-  require_that(problems, !source.queue.empty(), "", "it needs a queue, such as \"shop.commands\"");
+  require_that(problems, !source.queue.empty(), "", "it needs a queue, such as \"app.commands\"");
   require_that(problems, source.exchange.empty() || source.declare, "exchange", "it needs declare = true");
   require_that(problems, !source.exchange.empty() || source.binding_keys == source_settings{}.binding_keys,
                "binding_keys", "it needs an exchange");

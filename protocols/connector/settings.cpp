@@ -15,7 +15,7 @@ result<std::vector<std::string>> parse_event_filters(const std::vector<std::stri
 
 result<std::string> parse_event_source(std::string_view text) {
   if (schema::pattern("[!-~]{1,200}").matches(text)) return std::string(text);
-  return config::refused("it must be a URI reference of at most 200 characters, such as \"/shop/eu\"");
+  return config::refused("it must be a URI reference of at most 200 characters, such as \"/app/eu\"");
 }
 
 result<std::string> parse_event_tenant(std::string_view text) {
@@ -33,7 +33,7 @@ result<void> check_name(std::string_view name) {
 
 config::problems check(const outgoing_settings& settings) {
   if (!settings.events.empty()) return {};
-  return {{error_kind::invalid, "config_value", R"(it needs events, such as ["order", "cart.checkout_started"])", ""}};
+  return {{error_kind::invalid, "config_value", R"(it needs events, such as ["note", "task.completed"])", ""}};
 }
 
 config::form<std::vector<std::string>> events_form() {

@@ -51,7 +51,7 @@ result<std::string> parse_origin(std::string_view text) {
   const bool has_port = host.rfind(':') != host.npos && !host.ends_with(']');
   const bool of_a_page = origin.starts_with("http://") || origin.starts_with("https://");
   if (!of_a_page || !config::parse_address(has_port ? host : host + ":1"))
-    return wrong("it must be \"*\" or of the form https://shop.example:8443, without a path");
+    return wrong("it must be \"*\" or of the form https://app.example:8443, without a path");
   return origin;
 }
 

@@ -23,7 +23,7 @@ constexpr std::size_t salt_size = 16, push_tokens_max = 1024, paused_endpoints_m
 
 result<std::string> parse_contact(std::string_view text) {
   if (schema::pattern("(mailto:[!-~]+@|https://)[!-~]+").matches(text)) return std::string(text);
-  return config::refused("it must be a contact address for push services, such as mailto:ops@shop.example");
+  return config::refused("it must be a contact address for push services, such as mailto:ops@app.example");
 }
 
 config::problems check_push(const push_settings& chosen) {

@@ -22,7 +22,7 @@ std::string suggestion(std::string_view name, const std::vector<std::string_view
 result<named_entity> find_entity(const node_client& node, std::string_view tenant, std::string_view text) {
   const auto slash = text.find('/');
   if (slash == text.npos || slash == 0 || slash + 1 == text.size())
-    return failure(error_kind::invalid, "bad_entity", "specify the entity as TYPE/ID, such as cart/alice",
+    return failure(error_kind::invalid, "bad_entity", "specify the entity as TYPE/ID, such as note/alice",
                    std::string(text));
   const auto type = text.substr(0, slash);
   std::vector<std::string_view> known;

@@ -158,7 +158,7 @@ result<std::string> parse_smtp_url(std::string_view text) {
 result<std::string> parse_ehlo_name(std::string_view text) {
   static const schema::pattern name(R"(([A-Za-z0-9-]{1,63}\.)+[A-Za-z][A-Za-z0-9-]{0,62}|\[\d{1,3}(\.\d{1,3}){3}\])");
   if (text.size() <= email_size_max && name.matches(text)) return std::string(text);
-  return config::refused("it must be a full host name such as shop.example, or an IPv4 address in brackets");
+  return config::refused("it must be a full host name such as app.example, or an IPv4 address in brackets");
 }
 
 std::unique_ptr<mailer> make_mailer(mail_settings chosen, std::string authority, secret_reader passwords) {

@@ -50,6 +50,7 @@ class type_with_lookup final : public aggregate_type {
   timestamp wake_at(const entity_state& state) const override { return rules_->wake_at(state); }
   bytes wake_command(const entity_state& state) const override { return rules_->wake_command(state); }
   bool is_brief() const override { return rules_->is_brief(); }
+  failover_rules failover() const override { return rules_->failover(); }
 
  private:
   const std::shared_ptr<const aggregate_type> rules_;

@@ -5,6 +5,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <type_traits>
 #include <utility>
 #include <variant>
@@ -63,6 +64,21 @@ class entity_state {
   /// Set while a command's events are applied in place. If it is still set afterwards, the rules have thrown and the
   /// state must be discarded.
   bool half_evolved = false;
+};
+
+/// An event that erases data or withdraws access. A forced promotion of another region must not lose it unnoticed.
+struct revoking_event {
+  std::string_view event;
+  std::string_view command = {};    ///< repeats the event; empty if no command can
+  bool is_final = false;            ///< no later command reverses it, so it is repeated without the operator
+  std::string_view arguments = {};  ///< of the command, as JSON; empty: the event's fields
+};
+
+/// What a forced promotion means for an aggregate type. The strings must outlive the type.
+struct failover_rules {
+  std::vector<revoking_event> revocations = {};
+  bool always_exists = false;              ///< its entities exist in both regions, even if their first event is lost
+  std::string_view promotion_notice = {};  ///< a sentence for the plan that the operator confirms
 };
 
 class companion;
@@ -132,6 +148,8 @@ class aggregate_type {
   /// Whether a single node shows the companion each state once it is appended, before it is committed. The companion
   /// must then keep the rules of order/commit_order.hpp.
   virtual bool continues_at_append() const { return false; }
+
+  virtual failover_rules failover() const { return {}; }
 };
 
 /// A wish to be sent `command` at `at`. It survives restarts; it comes at or after its time, never before.
@@ -216,10 +234,13 @@ class typed_aggregate final : public aggregate_type {
  public:
   explicit typed_aggregate(std::uint64_t revision = 0) : revision_(revision) {}
   explicit typed_aggregate(brief_rules, std::uint64_t revision = 0) : revision_(revision), is_brief_(true) {}
+  explicit typed_aggregate(failover_rules failover, std::uint64_t revision = 0)
+      : revision_(revision), failover_(std::move(failover)) {}
 
   const schema::aggregate_contract& contract() const override { return Contract::reflection(); }
   std::uint64_t revision() const override { return revision_; }
   bool is_brief() const override { return is_brief_; }
+  failover_rules failover() const override { return failover_; }
 
   std::unique_ptr<entity_state> create() const override { return std::make_unique<holder>(); }
 
@@ -311,6 +332,7 @@ class typed_aggregate final : public aggregate_type {
 
   const std::uint64_t revision_;
   const bool is_brief_ = false;
+  const failover_rules failover_ = {};
 };
 
 }  // namespace bv::runtime

@@ -328,7 +328,10 @@ void site::operate(const operation_request& request, std::function<void(result<o
   if (!lost) return done(failure(lost.error()));
   const auto run = [self = parts_.get(), request, lost = *lost, done] {
     self->control->step();  // the last one may have preceded the node's start
-    auto plan = self->control->operate(request);
+    std::vector<std::string_view> notices;
+    for (const auto& type : self->aggregates)
+      if (const auto notice = type->failover().promotion_notice; !notice.empty()) notices.push_back(notice);
+    auto plan = self->control->operate(request, notices);
     if (plan) {
       plan->lost_commands = lost.lost_commands;
       plan->steps.insert(plan->steps.end(), lost.steps.begin(), lost.steps.end());

@@ -156,5 +156,10 @@ void evolve(state& current, const event& evt) {
 }  // namespace bv::devices::device
 
 std::unique_ptr<bv::runtime::aggregate_type> bv::devices::make_device() {
-  return std::make_unique<runtime::typed_aggregate<device::contract>>();
+  const runtime::failover_rules failover{
+      .revocations = {{.event = "tokenRevoked", .command = "revokeToken", .is_final = true},
+                      {.event = "disabled", .command = "disable"},
+                      {.event = "moved"},
+                      {.event = "removed", .command = "remove", .arguments = "{}"}}};
+  return std::make_unique<runtime::typed_aggregate<device::contract>>(failover);
 }

@@ -99,5 +99,9 @@ void evolve(state& current, const event& evt) {
 }  // namespace bv::devices::group
 
 std::unique_ptr<bv::runtime::aggregate_type> bv::devices::make_group() {
-  return std::make_unique<runtime::typed_aggregate<group::contract>>();
+  const runtime::failover_rules failover{.revocations = {{.event = "keySet"},
+                                                         {.event = "keyRevoked", .command = "revokeKey"},
+                                                         {.event = "authoritySet"},
+                                                         {.event = "removed", .command = "remove"}}};
+  return std::make_unique<runtime::typed_aggregate<group::contract>>(failover);
 }

@@ -352,7 +352,7 @@ class document {
         "eventId": {"type": "string", "description": "Unique; the shard and the offset.", "examples": ["3-1041"]},
         "eventType": {}, "occurredAt": {"type": "string", "format": "date-time"}, "producer": {"type": "string"},
         "traceId": {"type": "string"}, "correlationId": {"type": "string"}, "schemaVersion": {"type": "integer"},
-        "tenantId": {"type": "string"}, "partitionKey": {"type": "string", "examples": ["cart/alice"]}, "payload": {},
+        "tenantId": {"type": "string"}, "partitionKey": {"type": "string", "examples": ["note/alice"]}, "payload": {},
         "actor": {"type": "string", "description": "The principal that caused the event. Present if the entity has an owner and the system did not cause it."},
         "onBehalfOf": {"type": "string", "description": "The customer on whose behalf the actor acted."}},
         "required": ["eventId", "eventType", "occurredAt", "producer", "traceId", "correlationId", "schemaVersion", "tenantId",

@@ -108,7 +108,7 @@ std::string_view fixed_schemas() {
       "status": {"type": "integer", "minimum": 400, "maximum": 599},
       "code": {"type": "string", "description": "A stable, machine-readable error code."},
       "detail": {"type": "string", "description": "A human-readable description of the problem."},
-      "path": {"type": "string", "description": "The location of the error in the request.", "examples": ["lines[3].sku"]},
+      "path": {"type": "string", "description": "The location of the error in the request.", "examples": ["lines[3].text"]},
       "primaryUrl": {"type": "string", "description": "The primary region's URL, with `region_read_only`, `region_fenced` and `primary_unreachable`."},
       "correlationId": {"type": "string"},
       "line": {"type": "integer", "minimum": 1, "description": "The request line, in a batch response."}
@@ -119,17 +119,17 @@ std::string_view fixed_schemas() {
     "description": "An accepted command. A retry with the same idempotency key gets the same receipt.",
     "type": "object",
     "properties": {
-      "type": {"type": "string", "examples": ["cart"]},
+      "type": {"type": "string", "examples": ["note"]},
       "id": {"type": "string", "examples": ["alice"]},
       "version": {"type": "integer", "format": "int64", "minimum": 0, "description": "The entity's version after the command."},
-      "events": {"type": "array", "items": {"type": "string"}, "examples": [["ecommerce.cart.item_added.v1"]]}
+      "events": {"type": "array", "items": {"type": "string"}, "examples": [["notes.note.line_added.v1"]]}
     },
     "required": ["type", "id", "version", "events"]
   },
   "CommandLine": {
     "type": "object",
     "properties": {
-      "entity": {"type": "string", "description": "type/id", "examples": ["account/alice"]},
+      "entity": {"type": "string", "description": "type/id", "examples": ["note/alice"]},
       "command": {"type": "string", "examples": ["transfer"]},
       "id": {"type": "string", "minLength": 1, "maxLength": 200, "description": "The command's idempotency key."},
       "body": {"type": "object", "description": "The same body as for the command's own route."}
@@ -228,7 +228,7 @@ std::string_view fixed_paths() {
     "parameters": [
       {"name": "after", "in": "query", "schema": {"type": "string"}, "description": "The cursor from the previous page. If absent, starts at the first event."},
       {"name": "type", "in": "query", "schema": {"type": "string"}, "description": "Aggregate types or event types, separated by commas; `*` matches any characters."},
-      {"name": "entity", "in": "query", "schema": {"type": "string"}, "description": "Only events of this entity: type/id, such as `account/alice`."},
+      {"name": "entity", "in": "query", "schema": {"type": "string"}, "description": "Only events of this entity: type/id, such as `note/alice`."},
       {"name": "limit", "in": "query", "schema": {"type": "integer", "minimum": 1, "maximum": 1000, "default": 100}}],
     "responses": {
       "200": {"description": "A page of events.", "content": {"application/json": {"schema": {"$ref": "#/components/schemas/EventPage"}}}},
@@ -240,7 +240,7 @@ std::string_view fixed_paths() {
       {"name": "type", "in": "query", "schema": {"type": "string"}, "description": "Aggregate types or event types, separated by commas; `*` matches any characters."},
       {"name": "as", "in": "query", "schema": {"type": "string", "enum": ["named", "message"], "default": "named"},
         "description": "`named`: an event's name is its type, for `addEventListener(type, …)` of a browser's EventSource. `message`: it has none, for `onmessage`."},
-      {"name": "entity", "in": "query", "schema": {"type": "string"}, "description": "Only events of this entity: type/id, such as `account/alice`."},
+      {"name": "entity", "in": "query", "schema": {"type": "string"}, "description": "Only events of this entity: type/id, such as `note/alice`."},
       {"name": "Last-Event-ID", "in": "header", "schema": {"type": "string"}, "description": "The id of the last event received."}],
     "responses": {
       "200": {"description": "Each event's data is an Event.", "content": {"text/event-stream": {"schema": {"type": "string"}}}},
@@ -279,7 +279,7 @@ std::string_view fixed_paths() {
     "operationId": "sendCommands", "tags": ["commands"], "summary": "Sends a batch of commands, each with its own result.",
     "description": "One request line and one response line per command; blank lines are ignored. Commands are dispatched in order but run concurrently, so send a dependent command in a later request.",
     "requestBody": {"required": true, "content": {"application/x-ndjson": {"schema": {"$ref": "#/components/schemas/CommandLine"},
-      "example": {"entity": "cart/alice", "command": "addItem", "body": {"sku": "MUG-1", "quantity": 1}}}}},
+      "example": {"entity": "note/alice", "command": "addLine", "body": {"text": "Hello"}}}}},
     "responses": {
       "200": {"description": "In the order of the request: a receipt with `status`, or a problem.", "content": {"application/x-ndjson": {
         "schema": {"$ref": "#/components/schemas/CommandAnswer"}}}},

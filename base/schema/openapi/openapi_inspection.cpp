@@ -78,7 +78,7 @@ std::string_view inspection_schemas() {
           "name": {"type": "string"}, "kind": {"type": "string", "enum": ["internal", "server", "client", "producer", "consumer"]},
           "node": {"type": "string"}, "startedAt": {"type": "string", "format": "date-time", "description": "By that node's clock."},
           "durationUs": {"type": "integer", "format": "int64", "minimum": 0}, "failed": {"type": "boolean"},
-          "entity": {"type": "string", "description": "Such as `cart/alice`."},
+          "entity": {"type": "string", "description": "Such as `note/alice`."},
           "user": {"type": "string", "description": "For types without owners, shown only to callers that may read all users' events."},
           "attributes": {"type": "object", "additionalProperties": true}},
         "required": ["spanId", "name", "kind", "node", "startedAt", "durationUs", "failed", "attributes"]}},
@@ -95,7 +95,7 @@ std::string_view inspection_paths() {
   return R"json({
   "/api/actors/{type}": {"get": {
     "operationId": "listEntities", "tags": ["inspection"], "summary": "The entities of a type, in the order of their ids.",
-    "description": "Requires the type's read scope for all users, such as `cart:read:any`.",
+    "description": "Requires the type's read scope for all users, such as `note:read:any`.",
     "parameters": [{"$ref": "#/components/parameters/EntityType"},
       {"name": "prefix", "in": "query", "schema": {"type": "string"}, "description": "Only entities whose id has this prefix."},
       {"name": "after", "in": "query", "schema": {"type": "string"}, "description": "The id after which to begin."},

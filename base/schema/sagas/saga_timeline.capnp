@@ -78,7 +78,7 @@ struct BvSagaWait {
 struct GetBvSagaTimeline $Bv.doc("The steps, attempts and signals of a saga, newest first, and what it is waiting for.")
     $Bv.rejects([.timelineSagaUnknown, .timelineCursorInvalid])
     $Bv.route(method = "GET", path = "/api/bv/sagas/{id}/timeline") $Bv.scope("saga:read") $Bv.answers("BvSagaTimeline") {
-  id @0 :Text $Bv.entityId $Bv.example("\"checkout-o-1\"");
+  id @0 :Text $Bv.entityId $Bv.example("\"approval-1\"");
   limit @1 :UInt32 = 50 $Bv.min(1) $Bv.max(200);
   cursor @2 :Text $Bv.optional $Bv.maxLength(100) $Bv.doc("nextCursor from the previous page.");
 }
@@ -98,7 +98,7 @@ struct BvSagaTimeline {
 struct GetBvSagaScenario $Bv.doc("A simulator scenario that replays a saga. Requires permission to read each entity that the saga used.")
     $Bv.rejects([.timelineSagaUnknown, .sagaNotRecordable]) $Bv.everybodys
     $Bv.route(method = "GET", path = "/api/bv/sagas/{id}/scenario") $Bv.scope("saga:read") $Bv.answers("BvSagaScenario") {
-  id @0 :Text $Bv.entityId $Bv.example("\"checkout-o-1\"");
+  id @0 :Text $Bv.entityId $Bv.example("\"approval-1\"");
 }
 
 struct BvSagaScenario {

@@ -29,11 +29,9 @@ result<std::string> principal_of(const json::object& claims, const issuer_settin
   // `~` is in no subject that is taken as it is, so nobody can name himself as another's hash.
   if (subject.find('~') != subject.npos || !edge::believed_principal(principal, ""))
     principal = from.prefix + "~" + to_hex(sha256(subject).substr(0, 16));
-  // Reserved even while its application is off, because stored data may belong to such principals.
-  constexpr std::string_view reserved_prefix = "bv_device:";
   bool anothers = principal == edge::anonymous || principal == "operator";
-  for (const auto prefix : {person_prefix, guest_prefix, client_prefix, reserved_prefix})
-    anothers |= principal.starts_with(prefix);
+  for (const auto prefix : {person_prefix, guest_prefix, client_prefix}) anothers |= principal.starts_with(prefix);
+  for (const auto& prefix : chosen.reserved_principal_prefixes) anothers |= principal.starts_with(prefix);
   for (const auto& other : chosen.issuers)
     anothers |= other.url != from.url && !other.prefix.empty() && principal.starts_with(other.prefix);
   if (anothers || !edge::believed_principal(principal, ""))

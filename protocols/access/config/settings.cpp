@@ -57,7 +57,7 @@ result<void> read_options(std::span<const std::string> words, const std::map<std
 result<issuer_settings> parse_issuer(const std::string& line) {
   const auto words = split(line, ' ');
   if (words.size() < 2)
-    return refused(config::quoted(line) + " must have the form \"corp https://id.example audience=shop\"");
+    return refused(config::quoted(line) + " must have the form \"corp https://id.example audience=app\"");
   issuer_settings made{.name = words[0], .url = words[1], .prefix = words[0] + ":"};
   std::string role = "customer", scopes = "limit", type = "at+jwt", required;
   BV_TRY(read_options(std::span(words).subspan(2), {{"audience", &made.audience},
@@ -179,7 +179,7 @@ config::problems check_access(const config::values& all) {
     wrong("", "auth mode jwt needs key_file, outside the data directory; a single node creates the file itself");
   if (own.provider && own.url.empty())
     wrong("",
-          "the provider needs url, the node's public URL, such as \"https://shop.example\"; or set provider = false");
+          "the provider needs url, the node's public URL, such as \"https://app.example\"; or set provider = false");
   if (!own.certificates.empty() && all.of<tls::settings>().client_authority.empty())
     wrong("certificates", "client certificates need [tls] client_authority");
   for (const auto& one : own.issuers)
@@ -235,7 +235,7 @@ config::table table() {
           .key("provider", config::boolean(), &settings::provider)
           .key("sign_up", config::boolean(), &settings::sign_up)
           .key("guests", config::boolean(), &settings::guests)
-          .key("issuers", config::list("a list, such as [\"corp https://id.example audience=shop\"]", parse_issuers),
+          .key("issuers", config::list("a list, such as [\"corp https://id.example audience=app\"]", parse_issuers),
                &settings::issuers)
           .key("issuer_refetch_s", config::span<seconds>(1, 3600), &settings::issuer_refetch)
           .key("authority", config::file(), &settings::authority)

@@ -53,6 +53,7 @@ struct settings {
   std::string token_algorithm = "ES256";
   std::chrono::seconds token_life{600}, key_notice{600}, issuer_refetch{30};
   std::chrono::days session_life{14}, key_age{30};
+  std::vector<std::string> reserved_principal_prefixes = {};  ///< not a key: from edge::environment
 
   [[nodiscard]] bool has_tenant(std::string_view name) const;
   /// By the Host field; the default one if none has it.

@@ -24,7 +24,7 @@ result<key_wish> read_key_wish(const http::request& asked, const edge::caller& w
     if (said->contains("days")) wish.days = number_in(*said, "days").value_or(0);
   } else {
     return failure(error_kind::invalid, "malformed_json",
-                   R"(send {"name": "…", "scopes": ["order:read"], "days": 90})");
+                   R"(send {"name": "…", "scopes": ["person:read"], "days": 90})");
   }
   if (!edge::covers(who.scopes(), wish.scopes))
     return failure(error_kind::forbidden, "scope_missing", "a key cannot have a scope that its creator lacks",

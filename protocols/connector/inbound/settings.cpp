@@ -15,8 +15,7 @@ result<std::string> parse_principal(std::string_view text) {
 result<std::vector<std::string>> parse_scopes(const std::vector<std::string>& scopes) {
   for (const auto& scope : scopes)
     if (scope.empty() || scope.find_first_of(" ,") != std::string::npos)
-      return config::refused(config::quoted(scope) +
-                             R"( is not a scope; write ["cart:manage:any", "order:fulfil:any"])");
+      return config::refused(config::quoted(scope) + R"( is not a scope; write ["note:read:any", "note:write:any"])");
   return scopes;
 }
 
@@ -39,7 +38,7 @@ config::problems check(const settings& connector) {
   };
   const bool has_command = !connector.command.empty(), has_signal = !connector.signal.empty();
   report_if(connector.principal.empty(), "", "it needs a principal: the user ID under which records are applied");
-  report_if(connector.scopes.empty(), "", R"(it needs scopes, such as ["inventory:write"])");
+  report_if(connector.scopes.empty(), "", R"(it needs scopes, such as ["note:write"])");
   report_if(has_command && connector.type.empty(), "command", "it needs a type");
   report_if(has_signal && (has_command || !connector.type.empty()), "signal", "use either signal, or type and command");
   report_if(!connector.id_field.empty() && !has_command && !has_signal, "id_field", "it needs a command or a signal");

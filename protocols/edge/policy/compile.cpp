@@ -202,7 +202,7 @@ class compiler {
     if (!named("resource", ""))
       return invalid(
           left,
-          R"(write principal == User::"ada", principal in Role::"staff", action in Action::"cart", resource == cart::"ada", or ["a", "b"].contains(…))");
+          R"(write principal == User::"ada", principal in Role::"staff", action in Action::"note", resource == note::"ada", or ["a", "b"].contains(…))");
     BV_ASSIGN(const auto of_type, is(left, right.text));
     return of_type.of == check::no ? of_type : is_id(attribute::source::entity);
   }

@@ -66,7 +66,7 @@ result<place> find_variable(const expression& name, const element& action) {
   if (name.text == "resource")
     return place{name.text, type::record, {source::state}, action.of ? &action.of->state() : nullptr};
   if (name.text == "action")
-    return invalid(name, "action has no members: compare it, as in action == Action::\"cart.clear\"");
+    return invalid(name, "action has no members: compare it, as in action == Action::\"note.clear\"");
   return invalid(name, "there is no " + name.text + hint(name.text, {"principal", "action", "resource", "context"}));
 }
 

@@ -29,7 +29,7 @@ void add_envelope(workshop& in, named_type& to, bool with_cursor) {
   add("eventId", always, "The unique ID of the event.",
       [](event it) { return schema::event_id(it.logged.shard.value, it.logged.offset.value, it.logged.epoch); });
   add("type", always, "", [](event it) { return std::string_view(it.of.find_event(it.logged.ordinal)->type); });
-  add("entity", always, "The entity, such as cart/alice.", [](event it) { return it.logged.entity.type_and_id(); });
+  add("entity", always, "The entity, such as note/alice.", [](event it) { return it.logged.entity.type_and_id(); });
   add("at", {in.types.instant, "!"}, "",
       [](event it) { return instant_text(it.logged.at, schema::instants::milliseconds); });
   add("traceId", if_known, "", [](event it) { return schema::trace_id_of(it.logged.trace); });
@@ -138,7 +138,7 @@ void add_all_events(workshop& in) {
        {&item, "!"},
        "All events that the caller may read, as they happen.",
        {.listens = listens},
-       feed_arguments(in.types, {"entity", {in.types.text}, "Only events of this entity, such as cart/alice."})},
+       feed_arguments(in.types, {"entity", {in.types.text}, "Only events of this entity, such as note/alice."})},
       "events", {.input = R"({"after":""})"});
   const auto ask = [](const step& at, const std::function<void(result<fetched>)>& answer) {
     answer(at.by->door.clear(at.by->who, std::span<const runtime::event_interest>()).map([&](const edge::clearance&) {

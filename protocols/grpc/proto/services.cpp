@@ -44,7 +44,7 @@ class service_maker {
     in.add("Envelope", "The metadata of an event.",
            {{"event_id", 1, "string", {}, "The unique ID of the event."},
             {"type", 2, "string"},
-            {"entity", 3, "string", {}, "The entity, such as cart/alice."},
+            {"entity", 3, "string", {}, "The entity, such as note/alice."},
             {"version", 4, "uint64", {}, "The entity's version after this event."},
             {"at", 5, timestamp_type},
             {"trace_id", 6, "string"},
@@ -53,7 +53,7 @@ class service_maker {
             {"on_behalf_of", 9, "string"}});
     const auto& request =
         in.add("StreamRequest", {},
-               stream_request({"entity", 1, "string", {}, "Only events of this entity, such as cart/alice."}));
+               stream_request({"entity", 1, "string", {}, "Only events of this entity, such as note/alice."}));
     auto& item = in.add("EventItem", {}, {{"payload", 1, any_type}});
     add_item_fields(item);
     add_method(in, "Stream", request, in.file.full(item.name),

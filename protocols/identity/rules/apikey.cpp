@@ -50,5 +50,6 @@ void evolve(state& now, const event& happened) {
 }  // namespace bv::identity::apikey
 
 std::unique_ptr<bv::runtime::aggregate_type> bv::identity::make_apikey() {
-  return std::make_unique<runtime::typed_aggregate<apikey::contract>>();
+  const runtime::failover_rules failover{.revocations = {{.event = "revoked", .command = "revoke", .is_final = true}}};
+  return std::make_unique<runtime::typed_aggregate<apikey::contract>>(failover);
 }

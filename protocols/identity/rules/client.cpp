@@ -37,5 +37,7 @@ void evolve(state& now, const event& happened) {
 }  // namespace bv::identity::client
 
 std::unique_ptr<bv::runtime::aggregate_type> bv::identity::make_client() {
-  return std::make_unique<runtime::typed_aggregate<client::contract>>();
+  const runtime::failover_rules failover{
+      .revocations = {{.event = "registered"}, {.event = "removed", .command = "remove"}}};
+  return std::make_unique<runtime::typed_aggregate<client::contract>>(failover);
 }

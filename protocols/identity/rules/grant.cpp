@@ -109,5 +109,10 @@ void evolve(state& now, const event& happened) {
 }  // namespace bv::identity::grant
 
 std::unique_ptr<bv::runtime::aggregate_type> bv::identity::make_grant() {
-  return std::make_unique<runtime::typed_aggregate<grant::contract>>();
+  const runtime::failover_rules failover{
+      .revocations = {{.event = "ended",
+                       .command = "revoke",
+                       .is_final = true,
+                       .arguments = R"({"reason":"ended in the former primary region"})"}}};
+  return std::make_unique<runtime::typed_aggregate<grant::contract>>(failover);
 }

@@ -58,5 +58,8 @@ void evolve(state& now, const event& happened) {
 }  // namespace bv::identity::issuer
 
 std::unique_ptr<bv::runtime::aggregate_type> bv::identity::make_issuer() {
-  return std::make_unique<runtime::typed_aggregate<issuer::contract>>();
+  const runtime::failover_rules failover{
+      .revocations = {{.event = "keyDestroyed", .command = "destroyKey", .is_final = true}, {.event = "keysDropped"}},
+      .always_exists = true};
+  return std::make_unique<runtime::typed_aggregate<issuer::contract>>(failover);
 }

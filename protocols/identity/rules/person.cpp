@@ -157,5 +157,15 @@ void evolve(state& now, const event& happened) {
 
 std::unique_ptr<bv::runtime::aggregate_type> bv::identity::make_person() {
   constexpr std::uint64_t revision = 1;  // `guests` is computed from past events
-  return std::make_unique<runtime::typed_aggregate<person::contract>>(revision);
+  // Keep these in line with access::revocations.
+  const runtime::failover_rules failover{
+      .revocations = {{.event = "erased", .command = "erase", .is_final = true},
+                      {.event = "sessionsEnded", .command = "endSessions", .is_final = true},
+                      {.event = "suspended", .command = "suspend"},
+                      {.event = "rolesSet", .command = "setRoles"},
+                      {.event = "consentWithdrawn", .command = "withdrawConsent"},
+                      {.event = "passwordSet"},
+                      {.event = "passkeyRemoved"},
+                      {.event = "codesSet"}}};
+  return std::make_unique<runtime::typed_aggregate<person::contract>>(failover, revision);
 }

@@ -19,5 +19,3 @@ export function useQuery(): Query {
   };
   return { get: (name) => now.get(name) ?? "", href, go: (changes, replace = false) => navigate(href(changes), { replace }) };
 }
-
-export const addressOf = (place: "orders" | "products" | "support" | "webhooks", id: string): string => `/desk/${place}/${encodeURIComponent(id)}`;

@@ -35,8 +35,6 @@ export const loggedIn = start.believesNames || (start.proof !== "nothing" && !is
 /** Whether the node serves a page at this address. It does not if the page's application is off. */
 export const hasPage = (address: string): boolean => start.applications.some((page) => page.address === address);
 
-/** Cards are entered on the provider's page. The mock and a SOAP gateway have none. */
-export const hasPaymentPage = start.paymentProvider === "stripe";
 /** No money is collected. */
 export const simulatesPayments = start.paymentProvider === "mock";
 

@@ -76,9 +76,10 @@ duration controller::pause() const {
                                                                                         : standing_interval;
 }
 
-result<operation_plan> controller::operate(const operation_request& request) {
+result<operation_plan> controller::operate(const operation_request& request,
+                                           std::span<const std::string_view> promotion_notices) {
   if (restarting()) return failure(error_kind::conflict, "region_busy", "the node is changing its role; retry shortly");
-  auto planned = plan_operation(request, now());
+  auto planned = plan_operation(request, now(), promotion_notices);
   if (!planned && planned.error().kind == error_kind::unavailable && env_.uptime() < linking_time)
     return failure(error_kind::unavailable, "recovering", "the node is connecting to the others; retry shortly");
   BV_ASSIGN(auto plan, std::move(planned));

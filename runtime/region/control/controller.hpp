@@ -18,7 +18,9 @@
 
 #include <functional>
 #include <optional>
+#include <span>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "base/schema/cluster/region_decision.hpp"
@@ -70,7 +72,8 @@ class controller {
   [[nodiscard]] duration pause() const;
 
   /// See site::operate(). Call step() afterwards.
-  result<operation_plan> operate(const operation_request& request);
+  result<operation_plan> operate(const operation_request& request,
+                                 std::span<const std::string_view> promotion_notices = {});
   [[nodiscard]] region::status status() const;
   [[nodiscard]] const stored& state() const { return state_; }
 

@@ -25,13 +25,6 @@ std::string lost_event_json(const schema::aggregate_contract* contract, const st
   return json.number("ordinal", event.ordinal).text("message", to_base64(event.payload)).finish();
 }
 
-/// A remote handler only decides commands, so it cannot take an import.
-bool has_remote_handler(const std::vector<std::shared_ptr<const aggregate_type>>& aggregates, std::string_view type) {
-  return std::ranges::any_of(aggregates, [&](const auto& aggregate) {
-    return aggregate->contract().name() == type && dynamic_cast<const remote_type*>(aggregate.get()) != nullptr;
-  });
-}
-
 }  // namespace
 
 lost_export::lost_export(storage::journal& journal, log_cut kept,
@@ -83,12 +76,15 @@ result<void> lost_export::add_batch(bytes_view data, bytes& lines) {
     if (record.dropped || events.empty() || record.entity == members::key().text() || is_outbox_import(record))
       continue;
     BV_ASSIGN(const auto entity, entity_key::parse(record.entity));
-    const auto* const contract = find_contract(entity.type());
-    const bool merged = !has_remote_handler(aggregates_, entity.type()) && mergeable_.add(contract, record, events);
+    const auto* const aggregate = find_aggregate(entity.type());
+    const auto* const contract = aggregate ? &aggregate->contract() : nullptr;
+    // A remote handler only decides commands, so it cannot take an import.
+    const bool merged =
+        dynamic_cast<const remote_type*>(aggregate) == nullptr && mergeable_.add(contract, record, events);
     ++counts_.lost_commands;
     counts_.lost_events += events.size();
     counts_.merged_commands += merged ? 1 : 0;
-    const auto revoked = contract ? revocations_.add(*contract, entity, record, events) : lost_revocations::outcome{};
+    const auto revoked = aggregate ? revocations_.add(*aggregate, entity, record, events) : lost_revocations::outcome{};
     repeated_count_ += revoked.repeated ? 1 : 0;
     for (const auto& line : revoked.to_repeat)
       if (++to_repeat_count_ <= reported_revocations_max) to_repeat_.push_back(line);
@@ -108,9 +104,9 @@ result<void> lost_export::add_batch(bytes_view data, bytes& lines) {
   }
 }
 
-const schema::aggregate_contract* lost_export::find_contract(std::string_view type) const {
+const aggregate_type* lost_export::find_aggregate(std::string_view type) const {
   for (const auto& aggregate : aggregates_)
-    if (aggregate->contract().name() == type) return &aggregate->contract();
+    if (aggregate->contract().name() == type) return aggregate.get();
   return nullptr;
 }
 

@@ -38,7 +38,7 @@ class lost_export {
   static constexpr std::size_t reported_revocations_max = 100;
 
   result<void> add_batch(bytes_view data, bytes& lines);
-  [[nodiscard]] const schema::aggregate_contract* find_contract(std::string_view type) const;
+  [[nodiscard]] const aggregate_type* find_aggregate(std::string_view type) const;
 
   storage::journal& journal_;
   log_cut read_;  ///< grows from the kept cut to the end of the log

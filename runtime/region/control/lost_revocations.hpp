@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "runtime/entities/aggregate.hpp"
 #include "runtime/region/merge/import_record.hpp"
 #include "storage/batch.hpp"
 
@@ -24,7 +25,7 @@ class lost_revocations {
   };
 
   /// Call it for every record past the cut, in the order of each shard.
-  outcome add(const schema::aggregate_contract& contract, const entity_key& entity, const storage::record_view& record,
+  outcome add(const aggregate_type& aggregate, const entity_key& entity, const storage::record_view& record,
               std::span<const storage::event_view> events);
   /// For add_to_backlog().
   std::vector<import_record> take() { return std::move(records_); }

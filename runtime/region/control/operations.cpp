@@ -71,7 +71,8 @@ result<operation_plan> plan_switch(const situation& now) {
                 fmt::format("Region {} becomes the follower. Nothing is lost.", primary->region)}};
 }
 
-result<operation_plan> plan_promotion(const operation_request& request, const situation& now) {
+result<operation_plan> plan_promotion(const operation_request& request, const situation& now,
+                                      std::span<const std::string_view> notices) {
   if (now.self.role == role::primary) return wrong_role(now, "its region is the primary already");
   if (now.self.role == role::fenced) return wrong_role(now, "only a follower can be promoted; run `bv region rejoin`");
   if (const auto* const primary = find_current(now, is_ready_primary); primary && !request.force)
@@ -87,7 +88,7 @@ result<operation_plan> plan_promotion(const operation_request& request, const si
     return failure(error_kind::unavailable, "region_not_following",
                    "a majority of this region's nodes has no consistent copy of the primary's log yet");
   const timestamp cut{now.self.closed_ns};
-  return operation_plan{
+  operation_plan plan{
       .kind = operation_kind::promote,
       .primary_region = now.self.region,
       .cut = cut,
@@ -95,9 +96,10 @@ result<operation_plan> plan_promotion(const operation_request& request, const si
       .steps = {fmt::format("Region {} stops following and becomes the primary in a new epoch.", now.self.region),
                 cut == timestamp{}
                     ? std::string("This node has no records yet, so all that the old primary committed may be lost.")
-                    : fmt::format("What the old primary committed after about {} is lost.", to_rfc3339(cut)),
-                "Payments are held until they are reconciled, and invoices start a new series.",
-                "The old primary accepts writes until it hears of the promotion."}};
+                    : fmt::format("What the old primary committed after about {} is lost.", to_rfc3339(cut))}};
+  for (const auto notice : notices) plan.steps.emplace_back(notice);
+  plan.steps.emplace_back("The old primary accepts writes until it hears of the promotion.");
+  return plan;
 }
 
 result<operation_plan> plan_rejoin(const situation& now) {
@@ -218,7 +220,8 @@ bool cancels_handover(const operation_request& request, const stored& state) {
          promotions_pending(state) == 0;
 }
 
-result<operation_plan> plan_operation(const operation_request& request, const situation& now) {
+result<operation_plan> plan_operation(const operation_request& request, const situation& now,
+                                      std::span<const std::string_view> promotion_notices) {
   if (cancels_handover(request, now.state))
     return operation_plan{.kind = request.kind,
                           .primary_region = now.self.region,
@@ -235,7 +238,7 @@ result<operation_plan> plan_operation(const operation_request& request, const si
     return failure(error_kind::conflict, "region_busy", "another operation is running; see `bv region status`");
   switch (request.kind) {
     case operation_kind::switch_over: return plan_switch(now);
-    case operation_kind::promote: return plan_promotion(request, now);
+    case operation_kind::promote: return plan_promotion(request, now, promotion_notices);
     case operation_kind::rejoin: return plan_rejoin(now);
     case operation_kind::reseed: break;
   }

@@ -2,6 +2,8 @@
 #pragma once
 
 #include <optional>
+#include <span>
+#include <string_view>
 
 #include "runtime/region/control/situation.hpp"
 #include "runtime/region/control/status.hpp"
@@ -9,8 +11,9 @@
 namespace bv::runtime::region {
 
 /// Checks a request. The plan has an ID only if the same operation is running already, and no count of lost commands.
-/// Errors: as site::operate().
-result<operation_plan> plan_operation(const operation_request& request, const situation& now);
+/// `promotion_notices` become steps of a new promotion. Errors: as site::operate().
+result<operation_plan> plan_operation(const operation_request& request, const situation& now,
+                                      std::span<const std::string_view> promotion_notices = {});
 
 /// Whether the request withdraws from an open handover instead of starting one.
 bool cancels_handover(const operation_request& request, const stored& state);

@@ -42,7 +42,7 @@ struct State $Bv.doc("The notification and its delivery status.")
   recipient @0 :Text $Bv.owner;
   email @1 :Text $Bv.personal;
   topic @2 :Parts.Topic;
-  about @3 :Text $Bv.doc("The related entity, such as order/ID.");
+  about @3 :Text $Bv.doc("The related entity, as TYPE/ID.");
   content @4 :Parts.Content;
   writtenAt @5 :Int64 $Bv.instant;
   status @6 :Status;

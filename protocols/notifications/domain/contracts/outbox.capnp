@@ -26,7 +26,7 @@ enum Tray { all @0; due @1; waiting @2; sent @3; withheld @4; failed @5; }
 struct ListLetters $Bv.doc("The outbox, newest first.") $Bv.everybodys $Bv.rejects([.cursorInvalid])
     $Bv.route(method = "GET", path = "/api/outbox") $Bv.scope("letter:read") $Bv.answers("LettersPage") {
   status @0 :Tray;
-  about @1 :Text $Bv.optional $Bv.maxLength(200) $Bv.doc("Only notifications about this entity, such as order/ID.");
+  about @1 :Text $Bv.optional $Bv.maxLength(200) $Bv.doc("Only notifications about this entity, as TYPE/ID.");
   oldestFirst @2 :Bool;
   limit @3 :UInt32 = 50 $Bv.min(1) $Bv.max(200);
   cursor @4 :Text $Bv.optional $Bv.maxLength(1000) $Bv.doc("nextCursor from the previous page.");

@@ -65,7 +65,7 @@ struct Command {
 struct Chosen { choice @0 :Choice; }
 struct Subscribed { device @0 :Device; }
 struct Unsubscribed { device @0 :Text; }
-struct Told { letter @0 :Text $Bv.refers("bv_letter"); topic @1 :Parts.Topic; about @2 :Text $Bv.doc("The related entity, such as order/ID."); subject @3 :Text; }
+struct Told { letter @0 :Text $Bv.refers("bv_letter"); topic @1 :Parts.Topic; about @2 :Text $Bv.doc("The related entity, as TYPE/ID."); subject @3 :Text; }
 
 struct Event {
   union {

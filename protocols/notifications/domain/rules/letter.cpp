@@ -19,19 +19,21 @@ using decision = result<std::vector<event>>;
 constexpr std::array<duration, 9> pauses{5s, 1min, 5min, 30min, 2h, 6h, 12h, 24h, 24h};
 
 /// Empty if the config names no site.
-std::string url_of(link_base base, const letter_settings& chosen) {
+std::string url_of(link_base base, const letter_settings& chosen, const runtime::facts& known) {
   if (base == link_base::storefront && !chosen.storefront.empty()) return chosen.storefront;
   if (base == link_base::site || chosen.site.empty()) return chosen.site;
   const auto path_start = chosen.site.find('/', chosen.site.find("//") + 2);
   if (base == link_base::origin) return chosen.site.substr(0, path_start);
-  if (base == link_base::merchant_admin) return chosen.site.substr(0, path_start) + "/desk";
+  if (base == link_base::merchant_admin)
+    return chosen.site.substr(0, path_start) + known.find(merchant_admin_path, {}).value_or("");
   // A site with a path, such as https://shop.example/shop, already names the storefront.
-  return path_start == std::string::npos ? chosen.site + "/shop" : chosen.site;
+  return path_start == std::string::npos ? chosen.site + known.find(storefront_path, {}).value_or("") : chosen.site;
 }
 
-content completed(content draft, link_base base, const letter_settings& chosen) {
+content completed(content draft, link_base base, const runtime::context& about) {
+  const auto chosen = settings_in(about);
   if (draft.sender.empty()) draft.sender = chosen.sender;
-  if (const auto url = url_of(base, chosen); draft.link.starts_with('/'))
+  if (const auto url = url_of(base, chosen, about.known); draft.link.starts_with('/'))
     draft.link = url.empty() ? "" : url + draft.link;
   return draft;
 }
@@ -41,7 +43,7 @@ decision on(const state& now, const compose& wish, const runtime::context& about
   const auto email = wish.to_merchant ? about.known.find(merchant_address, {}).value_or("") : wish.email;
   if (wish.to_merchant && email.empty()) return std::vector<event>{};
   return std::vector<event>{written{std::string(about.self.id()), wish.recipient, email, wish.topic, wish.about,
-                                    completed(wish.content, wish.link_base, settings_in(about)), about.now},
+                                    completed(wish.content, wish.link_base, about), about.now},
                             came_due{false}};
 }
 

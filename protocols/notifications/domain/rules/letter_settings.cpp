@@ -10,7 +10,7 @@ constexpr std::string_view letters_row = "letters";
 result<std::string> parse_site(std::string_view text) {
   if (text.ends_with('/')) text.remove_suffix(1);
   if (schema::pattern(R"(https?://[A-Za-z0-9.:/_~-]{1,200})").matches(text)) return std::string(text);
-  return config::refused("it must be the shop's public URL, such as https://shop.example");
+  return config::refused("it must be the site's public URL, such as https://app.example");
 }
 
 result<std::string> parse_sender(std::string_view text) {

@@ -10,6 +10,8 @@ namespace bv::notifications {
 /// The name under which a decision looks up the address of a letter with `toMerchant`. An application supplies it; no
 /// read model can have this name.
 inline constexpr std::string_view merchant_address = "merchant address";
+/// The same for the paths of the pages that `LinkBase` names. Without them, links are relative to the site.
+inline constexpr std::string_view storefront_path = "storefront path", merchant_admin_path = "merchant admin path";
 
 /// `[letters]`
 config::table letters_table();

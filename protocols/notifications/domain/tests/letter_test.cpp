@@ -33,6 +33,8 @@ TEST_CASE("letter: a link leads to the storefront or the merchant admin, with or
   const auto link = [](const letter_settings& chosen, link_base base) {
     letter_story it;
     it.facts().put("settings", "letters", encode(chosen));
+    it.facts().put(std::string(storefront_path), "", "/shop");
+    it.facts().put(std::string(merchant_admin_path), "", "/desk");
     auto draft = hello;
     draft.link_base = base;
     return it.when(draft).now_held().content.link;

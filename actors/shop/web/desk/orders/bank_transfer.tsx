@@ -6,7 +6,7 @@ import { moment, money } from "../../../../../protocols/web/shared/format";
 import { node } from "../../../../../protocols/web/shared/node";
 import { useAnswer } from "../../../../../protocols/web/shared/use_answer";
 import { may } from "../../../../../protocols/web/shared/who";
-import { addressOf } from "../../../../../protocols/web/shared/address";
+import { addressOf } from "../parts/address_of";
 import { CommandButton } from "../../../../../protocols/web/design/admin/command";
 import { Card } from "../../../../../protocols/web/design/admin/lists";
 

@@ -9,7 +9,8 @@ import { moment, money } from "../../../../../protocols/web/shared/format";
 import { node } from "../../../../../protocols/web/shared/node";
 import { type Outcome, useAnswer } from "../../../../../protocols/web/shared/use_answer";
 import { sheet } from "../icons";
-import { addressOf, useQuery } from "../../../../../protocols/web/shared/address";
+import { useQuery } from "../../../../../protocols/web/shared/address";
+import { addressOf } from "../parts/address_of";
 import { List } from "../../../../../protocols/web/design/admin/lists";
 import { useLive } from "../parts/live";
 

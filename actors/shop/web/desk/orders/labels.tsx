@@ -4,7 +4,7 @@ import { Badge } from "../../../../../protocols/web/design/states";
 import type { Address, Order } from "../../../../../protocols/web/shared/client";
 import { orderNumber, orderStanding, type Standing } from "../../shared/order_status";
 import { locale } from "../../../../../protocols/web/shared/words";
-import { addressOf } from "../../../../../protocols/web/shared/address";
+import { addressOf } from "../parts/address_of";
 
 export const OrderLink = ({ of }: { of: { id: string; number: string } }): JSX.Element => <Link class="order-number" href={addressOf("orders", of.id)}>{orderNumber(of)}</Link>;
 

@@ -10,7 +10,8 @@ import { pictureAddress } from "../../shared/pictures";
 import { type Outcome, useAct, useAnswer } from "../../../../../protocols/web/shared/use_answer";
 import { may } from "../../../../../protocols/web/shared/who";
 import { box } from "../icons";
-import { addressOf, useQuery } from "../../../../../protocols/web/shared/address";
+import { useQuery } from "../../../../../protocols/web/shared/address";
+import { addressOf } from "../parts/address_of";
 import { List, Search, Tabs, useChoice } from "../../../../../protocols/web/design/admin/lists";
 import { exportProducts } from "./export";
 

@@ -9,7 +9,7 @@ import { node } from "../../../../../protocols/web/shared/node";
 import { useIdInPath } from "../../../../../protocols/web/shared/path_ids";
 import { useAnswer } from "../../../../../protocols/web/shared/use_answer";
 import { may } from "../../../../../protocols/web/shared/who";
-import { addressOf } from "../../../../../protocols/web/shared/address";
+import { addressOf } from "../parts/address_of";
 import { CommandButton, CommandForm } from "../../../../../protocols/web/design/admin/command";
 import { Card } from "../../../../../protocols/web/design/admin/lists";
 import { useLive } from "../parts/live";

@@ -6,7 +6,8 @@ import type { BvFraudView, BvRisk } from "../../../../../protocols/web/shared/cl
 import { moment, money } from "../../../../../protocols/web/shared/format";
 import { node } from "../../../../../protocols/web/shared/node";
 import { useAnswer } from "../../../../../protocols/web/shared/use_answer";
-import { addressOf, useQuery } from "../../../../../protocols/web/shared/address";
+import { useQuery } from "../../../../../protocols/web/shared/address";
+import { addressOf } from "../parts/address_of";
 import { List, Tabs, useChoice } from "../../../../../protocols/web/design/admin/lists";
 import { useLive } from "../parts/live";
 import { Decisions, Outcome, reasonsOf, referenceOf, scoreOf } from "./assessment";

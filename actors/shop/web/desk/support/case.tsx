@@ -15,7 +15,7 @@ import { Conversation, limitLength, Message, MessageForm, Milestone } from "../.
 import { type CaseEvent, useCase } from "../../shop/support/use_case";
 import { Bill } from "../orders/bill";
 import { OrderStatus } from "../orders/labels";
-import { addressOf } from "../../../../../protocols/web/shared/address";
+import { addressOf } from "../parts/address_of";
 import { CommandButton } from "../../../../../protocols/web/design/admin/command";
 import { Card } from "../../../../../protocols/web/design/admin/lists";
 import { useLive } from "../parts/live";

@@ -6,7 +6,7 @@ import { day } from "../../../../../protocols/web/shared/format";
 import { node } from "../../../../../protocols/web/shared/node";
 import { type Answer, useAnswer } from "../../../../../protocols/web/shared/use_answer";
 import { me } from "../../../../../protocols/web/shared/who";
-import { addressOf } from "../../../../../protocols/web/shared/address";
+import { addressOf } from "../parts/address_of";
 import { Card } from "../../../../../protocols/web/design/admin/lists";
 
 export type Team = Answer<BvSupportView.BvAgents>;

@@ -3,7 +3,7 @@ import { Link } from "wouter-preact";
 import { Badge } from "../../../../../protocols/web/design/states";
 import type { DisputeList } from "../../../../../protocols/web/shared/client";
 import { money } from "../../../../../protocols/web/shared/format";
-import { addressOf } from "../../../../../protocols/web/shared/address";
+import { addressOf } from "../parts/address_of";
 import { Card } from "../../../../../protocols/web/design/admin/lists";
 
 export const OpenDisputes = ({ disputes }: { disputes: DisputeList.DisputePage }): JSX.Element => (

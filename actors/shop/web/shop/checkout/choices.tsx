@@ -8,7 +8,8 @@ import type { Account, Address, Bill, Means, Shop } from "../../../../../protoco
 import { type Money, money } from "../../../../../protocols/web/shared/format";
 import { node } from "../../../../../protocols/web/shared/node";
 import { useAct, useAnswer } from "../../../../../protocols/web/shared/use_answer";
-import { hasPage, hasPaymentPage, may, me, simulatesPayments } from "../../../../../protocols/web/shared/who";
+import { hasPage, may, me, simulatesPayments } from "../../../../../protocols/web/shared/who";
+import { hasPaymentPage } from "../../../../shared/web/payment_page";
 import { t } from "../../../../../protocols/web/shared/words";
 import { term } from "../words/language";
 import { askQuote } from "./quote";

@@ -5,7 +5,7 @@ import { useLocation } from "wouter-preact";
 import type { Cart, Problem } from "../../../../../protocols/web/shared/client";
 import { node } from "../../../../../protocols/web/shared/node";
 import { useAct, useAnswer } from "../../../../../protocols/web/shared/use_answer";
-import { hasPaymentPage } from "../../../../../protocols/web/shared/who";
+import { hasPaymentPage } from "../../../../shared/web/payment_page";
 import { readCart, told } from "../cart/cart";
 import { useWaitingPayment } from "./waiting_payment";
 

@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from fnmatch import fnmatch
 from pathlib import Path
 
-from tidy_tables import PUBLIC_HEADER_USERS, SHARED_DOMAINS_APP, TOP_FOLDERS
+from tidy_tables import ALWAYS_COMPILED, PUBLIC_HEADER_USERS, SHARED_DOMAINS_APP, TOP_FOLDERS
 from tidy_tree import Source, domain_folder, domain_of, strings_of
 
 
@@ -38,7 +38,7 @@ def app_of(name: str) -> str | None:
     """The application with which a file is compiled. None if every program has it."""
     found = re.match(r"actors/(\w+)/", name)
     if found and found[1] == "shared":
-        return SHARED_DOMAINS_APP if domain_of(name) else None
+        return SHARED_DOMAINS_APP if domain_of(name) not in (None, *ALWAYS_COMPILED) else None
     return found[1] if found else None
 
 
@@ -57,3 +57,21 @@ def rule_apps(sources: list[Source], root: Path) -> Iterator[tuple[Source, int, 
                 yield source, number, f"{target} needs the application {other}, but every program has this file"
             elif other and other != app and other not in declared.get(app, []):
                 yield source, number, f"{target} needs the application {other}: declare it for {app} in actors/meson.build"
+
+
+def is_private(root: Path, target: str) -> bool:
+    """Whether a path names a header of the platform that is neither public nor generated from a contract."""
+    path = root / target
+    if target.startswith("include/"):
+        return not path.parent.is_dir()  # the installation has the private headers in other folders of bitvelocity/
+    is_contract = path.with_name(path.name.partition(".")[0] + ".capnp").exists()
+    return target.partition("/")[0] in set(TOP_FOLDERS) - {"actors"} and "/" in target and not is_contract
+
+
+def rule_public(sources: list[Source], root: Path) -> Iterator[tuple[Source, int, str]]:
+    """outside tests, an application includes only the platform's public headers and generated contract headers"""
+    for source in sources:
+        if source.is_cpp and re.match(r"actors/\w+/", source.name) and not source.layer.startswith("tests"):
+            for number, target in dependencies(source):
+                if is_private(root, target):
+                    yield source, number, f"{target} is not public: use <bitvelocity/...>, and extend it if it lacks something"

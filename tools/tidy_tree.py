@@ -1,9 +1,11 @@
 """How tools/tidy reads the tree: its files, the layer of each, their includes, and their code without comments."""
+import os
 import re
 import sys
-from functools import cache
+from functools import cache, cached_property
+from pathlib import Path
 
-from tidy_tables import ADAPTER_FOLDER, DOMAIN_FOLDER, DOMAIN_NAMES, LAYERS
+from tidy_tables import ADAPTER_FOLDER, DOMAIN_FOLDER, DOMAIN_NAMES, LAYERS, PUBLIC_HEADER_LAYERS
 
 SKIPPED_FOLDERS = {"node_modules", "__pycache__", "golden", "third_party", "template"}  # a template is a project of its own
 GENERATED = ("protocols/web/dist/", "protocols/web/shared/client.ts")  # protocols/web/pages.md
@@ -11,9 +13,11 @@ OWN_PROJECTS = ("docs/examples/bikes/cpp/",)  # their includes start at their ow
 CPP = {".cpp", ".hpp", ".h", ".cc"}
 INCLUDE = re.compile(r'^\s*#\s*include\s+(["<])([^">]+)[">]')
 DOMAIN_HEADER = re.compile(r"(?:actors|protocols)/(\w+)(_(?:aggregates|simulation)\.hpp)$")  # the build generates these two headers for a domain
+TOKEN = re.compile(r'//[^\n]*|/\*.*?\*/|R"(\w*)\(.*?\)\1"|"(?:\\.|[^"\\\n])*"|\'(?:\\.|[^\'\\\n])+\'', re.S)
 ALLOW = re.compile(r"tidy-allow: ([\w-]+): \S")
 
 
+@cache
 def matches(layer, pattern):
     return pattern == "*" or layer == pattern or (
         pattern.endswith("/*") and layer.startswith(pattern[:-1]) and layer not in LAYERS)
@@ -22,20 +26,33 @@ def matches(layer, pattern):
 class Source:
     """One file: its lines as they are, and its code without comments and strings."""
 
-    def __init__(self, root, path):
+    def __init__(self, name, path):
         self.path = path
-        self.name = path.relative_to(root).as_posix()
-        self.text = path.read_text(encoding="utf-8", errors="replace")
+        self.name = name
+        self.content = path.read_bytes()
+        self.text = self.content.decode(errors="replace")
         self.lines = self.text.splitlines()
         self.is_cpp = path.suffix in CPP
         self.layer = layer_of(self.name)
-        self.code = strip_comments(self.text).splitlines() if self.is_cpp else []
         self.includes = []
         if self.is_cpp:
             for number, line in enumerate(self.lines, 1):
-                found = INCLUDE.match(line)
+                found = "include" in line and INCLUDE.match(line)
                 if found:
                     self.includes.append((number, found.group(1) == '"', found.group(2)))
+
+    @cached_property
+    def code(self) -> list[str]:
+        return strip_comments(self.text).splitlines() if self.is_cpp else []
+
+    def lines_with(self, *words: str) -> list[tuple[int, str]]:
+        """The lines that contain one of the words, with their numbers. This is much faster than a pattern on each line."""
+        return [(number, line) for word in words if word in self.text for number, line in enumerate(self.lines, 1) if word in line]
+
+    def find_in_code(self, pattern: re.Pattern[str], *words: str) -> list[tuple[int, str]]:
+        """The first match of each line outside comments and strings. Every match of the pattern must contain one of the words."""
+        numbers = sorted({number for number, _ in self.lines_with(*words)}) if self.is_cpp else []
+        return [(number, found[0]) for number in numbers for line in self.code[number - 1:number] if (found := pattern.search(line))]
 
     def allows(self, number, rule):
         return any(0 <= n < len(self.lines) and (m := ALLOW.search(self.lines[n])) and m.group(1) == rule
@@ -47,6 +64,8 @@ def logical(name: str) -> str:
     """A file's name in tidy_tables.py: `domains/payments/rules/account.cpp` for actors/wallet/rules/account.cpp."""
     if found := DOMAIN_HEADER.match(name):
         return f"domains/{found[1]}/{found[2]}"
+    if layer := PUBLIC_HEADER_LAYERS.get(name):
+        return f"{layer}/{name.rpartition('/')[2]}"
     for kind, pattern in (("adapters", ADAPTER_FOLDER), ("domains", DOMAIN_FOLDER)):
         if found := pattern.match(name):
             folder = next(group for group in found.groups() if group)
@@ -54,6 +73,7 @@ def logical(name: str) -> str:
     return re.sub(r"^protocols/schema/", "base/schema/", name)  # a link
 
 
+@cache
 def domain_of(name: str) -> str | None:
     """`commerce` for all that lies in actors/shop/commerce, None for what is no domain's."""
     return logical(name).split("/")[1] if logical(name).startswith("domains/") else None
@@ -70,6 +90,7 @@ def domain_part(name: str) -> str:
     return logical(name).split("/")[2]
 
 
+@cache
 def layer_of(name):
     """`actors/shop/commerce/rules/cart.cpp` is of layer `domains/commerce`, but its tests are tests, as a protocol's; `tools/server/node/config/config.cpp` is of `tools/server/node`."""
     parts = logical(name).split("/")[:-1]
@@ -77,7 +98,9 @@ def layer_of(name):
         return ""
     if parts[0] in ("domains", "adapters", "protocols") and "tests" in parts[2:]:
         return f"tests/{parts[0]}"
-    if parts[:2] in (["tools", "server"], ["tools", "cli"], ["tools", "repl"]):
+    if parts[0] == "actors" and "tests" in parts:
+        return "tests/domains"
+    if parts[:2] in (["include", "bitvelocity"], ["tools", "server"], ["tools", "cli"], ["tools", "repl"]):
         return "/".join(parts[:3])
     inner = "/".join(parts[:2])
     return parts[0] if parts[0] in ("base", "storage", "runtime", "sim", "actors") and inner not in LAYERS else inner
@@ -150,6 +173,7 @@ def mirrored(name):
     return f"domains/{domain}/{stem.rpartition('/')[2]}" if domain else stem
 
 
+@cache
 def rank_of(layer):
     if layer.split("/")[0] in ("tests", "tools"):
         return LAYERS.index(layer.split("/")[0])
@@ -161,29 +185,34 @@ def rank_of(layer):
 
 def strip_comments(text):
     """Blanks comments, strings and characters; line numbers stay."""
-    token = re.compile(r'//[^\n]*|/\*.*?\*/|R"(\w*)\(.*?\)\1"|"(?:\\.|[^"\\\n])*"|\'(?:\\.|[^\'\\\n])+\'', re.S)
-
     def blank(found):
         if found.group(0)[0] == "'" and found.start() and text[found.start() - 1].isalnum():
             return found.group(0)  # a digit separator: 10'000
-        return re.sub(r"[^\n]", " ", found.group(0))
+        return "\n".join([" " * len(line) for line in found.group(0).split("\n")])
 
-    return token.sub(blank, text)
+    return TOKEN.sub(blank, text)
 
 
 def read_tree(root):
     kept = []
-    tops = [top for top in root.iterdir() if not top.name.startswith(("build", ".git"))]  # large, and a build may be writing there
-    for path in sorted([*tops, *(below for top in tops for below in top.rglob("*"))]):
-        parts = path.relative_to(root).parts
-        if any(p in SKIPPED_FOLDERS or (p.startswith(".") and p != ".ci") for p in parts):
-            continue
-        if not path.is_file() or path.is_symlink() or "/".join(parts).startswith(GENERATED + OWN_PROJECTS):
-            continue
-        script = path.suffix in ("", ".sh", ".py") and path.read_bytes()[:2] == b"#!"
-        if path.suffix in CPP or path.suffix in (".py", ".mjs", ".capnp", ".ts", ".tsx", ".css") or path.name.startswith("meson") or script:
-            kept.append(Source(root, path))
-    return kept
+    for folder, folders, files in os.walk(root):
+        prefix = f"{folder}/"[len(str(root)) + 1:]
+        for entries in (folders, files):
+            entries[:] = [entry for entry in entries if entry not in SKIPPED_FOLDERS and (entry == ".ci" or not entry.startswith("."))
+                          and not (prefix + entry).startswith(("build", *GENERATED, *OWN_PROJECTS))]
+        for path in (Path(folder, file) for file in files):
+            if not path.is_file() or path.is_symlink():
+                continue
+            script = path.suffix in ("", ".sh") and path.read_bytes()[:2] == b"#!"
+            if path.suffix in CPP or path.suffix in (".py", ".mjs", ".capnp", ".ts", ".tsx", ".css") or path.name.startswith("meson") or script:
+                kept.append(Source(prefix + path.name, path))
+    return sorted(kept, key=lambda source: source.name.split("/"))
+
+
+def project_includes(source: Source) -> list[tuple[int, str]]:
+    """The line and the path from the root of each quoted include and each public header."""
+    return [(number, target if quoted else f"include/{target}") for number, quoted, target in source.includes
+            if quoted or target.startswith("bitvelocity/")]
 
 
 def strings_of(expression: str, code: str) -> list[str]:

@@ -1,5 +1,7 @@
 """A small tree of its own for each test, and what tools/tidy says of it."""
-import subprocess
+import contextlib
+import io
+import runpy
 import sys
 import tempfile
 import textwrap
@@ -7,6 +9,8 @@ import unittest
 from pathlib import Path
 
 TIDY = Path(__file__).resolve().parents[2] / "tools" / "tidy"
+sys.path.insert(0, str(TIDY.parent))
+tidy_main = runpy.run_path(str(TIDY))["main"]
 
 
 class small_tree(unittest.TestCase):
@@ -23,9 +27,10 @@ class small_tree(unittest.TestCase):
     def header(self, name: str, *includes: str) -> None:
         self.write(name, "#pragma once\n" + "".join(f"#include {i}\n" for i in includes))
 
-    def run_tidy(self) -> tuple[int, str]:
-        done = subprocess.run([sys.executable, TIDY, "--root", self.root], capture_output=True, text=True, timeout=60)
-        return done.returncode, done.stdout
+    def run_tidy(self, *arguments: str) -> tuple[int, str]:
+        with contextlib.redirect_stdout(io.StringIO()) as output:
+            status = tidy_main(["--root", str(self.root), *arguments])
+        return status, output.getvalue()
 
     def assert_found(self, place: str, rule: str, *words: str) -> None:
         status, output = self.run_tidy()

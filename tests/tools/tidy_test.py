@@ -57,9 +57,9 @@ class tidy_test(small_tree):
         self.assert_found("actors/shop/commerce/sagas/checkout.hpp:2", "layers", "above")
 
     def test_a_domains_sagas_may_include_the_engine_and_its_sim_the_simulator(self):
-        for name in ("actors/shop/commerce/cart.hpp", "sagas/engine/step.hpp", "sim/plan/document.hpp"):
+        for name in ("actors/shop/commerce/cart.hpp", "include/bitvelocity/saga.hpp", "include/bitvelocity/simulation/scenario.hpp"):
             self.header(name)
-        includes = ['"actors/shop/commerce/cart.hpp"', '"sagas/engine/step.hpp"', '"sim/plan/document.hpp"']
+        includes = ['"actors/shop/commerce/cart.hpp"', "<bitvelocity/saga.hpp>", "<bitvelocity/simulation/scenario.hpp>"]
         self.header("actors/shop/commerce/sagas/checkout.hpp", *includes[:2])
         self.header("actors/shop/commerce/sim/people.hpp", *includes)
         self.write("actors/shop/commerce/domain.cpp", "".join(f"#include {name}\n" for name in includes[:2]))

@@ -83,7 +83,7 @@ struct State $Bv.doc("A webhook endpoint and its delivery progress, without its 
 struct Create {
   url @0 :Text $Bv.maxLength(2000) $Bv.pattern("https?://[!-~]+") $Bv.example("\"https://partner.invalid/hooks\"");
   events @1 :List(Text) $Bv.minLength(1) $Bv.maxLength(100) $Bv.example("[\"product\"]")
-      $Bv.doc("Event filters as in /api/events: order, order.paid, a full type, or any of them with *.");
+      $Bv.doc("Event filters as in /api/events: TYPE, TYPE.EVENT, a full type, or any of them with *.");
   secret @2 :Text $Bv.personal $Bv.minLength(38) $Bv.maxLength(94) $Bv.example("\"whsec_ZHJhdyB5b3VyIG93biBvZiAzMiBieXRlcw==\"")
       $Bv.doc("whsec_ followed by 24 to 64 random bytes in base64. It is never shown again.");
   description @3 :Text $Bv.optional $Bv.maxLength(200);

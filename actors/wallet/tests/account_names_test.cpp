@@ -2,6 +2,8 @@
 
 #include <doctest/doctest.h>
 
+namespace payments_tests {
+
 using namespace bv::payments;
 
 TEST_CASE("account names: no id can be of two kinds of owner") {
@@ -17,3 +19,5 @@ TEST_CASE("account names: no id can be of two kinds of owner") {
   CHECK(realm_of(shop_account("EUR")) == realm::shop);
   for (const auto* id : {"shop-USD", "shop@example.com"}) CHECK_MESSAGE(realm_of(id) == realm::people, id);
 }
+
+}  // namespace payments_tests

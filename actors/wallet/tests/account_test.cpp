@@ -7,6 +7,8 @@
 #include "actors/wallet/views/accounts.hpp"
 #include "include/bitvelocity/testing.hpp"
 
+namespace payments_tests {
+
 using namespace bv;
 using namespace bv::payments;
 using namespace bv::payments::account;
@@ -193,3 +195,5 @@ TEST_CASE("account: money that can't stay goes back, and only that") {
   nobody.when(receive{1, {entry(2, 300)}}).then({refused{1, 2, "t2", "bank", {300, "USD"}, "account_unknown", start}});
   nobody.when(receive{1, {entry(2, 300)}}).then({});
 }
+
+}  // namespace payments_tests

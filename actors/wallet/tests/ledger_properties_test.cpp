@@ -13,6 +13,8 @@
 #include "include/bitvelocity/testing.hpp"
 #include "runtime/random.hpp"
 
+namespace payments_tests {
+
 using namespace bv;
 using namespace bv::payments;
 using namespace std::chrono_literals;
@@ -222,3 +224,5 @@ TEST_CASE("books: sums beyond an Int64 are written out") {
   CHECK(to_text(amount_sum{0}) == "0");
   CHECK(to_text(-(amount_sum{1} << 70)) == "-1180591620717411303424");
 }
+
+}  // namespace payments_tests

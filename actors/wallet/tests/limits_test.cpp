@@ -6,6 +6,8 @@
 #include "actors/wallet/contracts/account.hpp"
 #include "actors/wallet/tests/known_market.hpp"
 
+namespace payments_tests {
+
 using namespace bv;
 using namespace bv::payments;
 using namespace std::chrono_literals;
@@ -75,3 +77,5 @@ TEST_CASE("limits: much money needs an approval, which only a saga has") {
   of.when(to_bob(10'001)).rejected("approval_needed");
   of.by("").when(to_bob(10'001)).then({account::sent{"t-10001", "bob", {10'001, "USD"}, "", "", 79'999, start}});
 }
+
+}  // namespace payments_tests

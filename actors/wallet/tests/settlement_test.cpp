@@ -3,6 +3,8 @@
 #include "actors/wallet/contracts/limits.hpp"
 #include "actors/wallet/tests/known_market.hpp"
 
+namespace payments_tests {
+
 using namespace bv;
 using namespace bv::payments;
 using namespace bv::payments::account;
@@ -101,3 +103,5 @@ TEST_CASE(
       .then({held{{"s-1~payout", "outside-USD~", 500, start + 24h * 30, true}, start},
              settlement_began{"s-1", {0, "USD"}, {500, "USD"}, start, "fees-USD~", "outside-USD~"}});
 }
+
+}  // namespace payments_tests

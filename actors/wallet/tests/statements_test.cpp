@@ -7,6 +7,8 @@
 #include "include/bitvelocity/testing.hpp"
 #include "tests/runtime/common/read_model.hpp"
 
+namespace payments_tests {
+
 using namespace bv;
 using namespace bv::payments;
 using bv::test::start;
@@ -60,3 +62,5 @@ TEST_CASE("statement: it is for the account's owner") {
   CHECK(of.ask({.account = "alice", .limit = 20, .cursor = {}}, "bob").error().code == "not_owner");
   CHECK(of.ask({.account = "carl", .limit = 20, .cursor = {}}).error().code == "account_unknown");
 }
+
+}  // namespace payments_tests

@@ -5,6 +5,8 @@
 #include "actors/wallet/contracts/account.hpp"
 #include "actors/wallet/tests/known_market.hpp"
 
+namespace payments_tests {
+
 using namespace bv;
 using namespace bv::payments;
 using bv::test::start;
@@ -82,3 +84,5 @@ TEST_CASE("wallet limits: what is no amount, or comes twice, is refused") {
   CHECK(code({"-1.00 USD"}) == "amount_negative");
   CHECK_FALSE(code({"much"}).empty());
 }
+
+}  // namespace payments_tests

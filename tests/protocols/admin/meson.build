@@ -1,2 +1,2 @@
-admin_test = executable('admin_test', 'server_test.cpp', dependencies: [test_dep, links_dep])
-test('admin', admin_test, suite: 'protocols/admin', timeout: 120)
+unit_tests += {'admin': {'program': 'protocols', 'suite': 'protocols/admin', 'timeout': 120,
+  'sources': files('server_test.cpp')}}

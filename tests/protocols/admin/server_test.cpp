@@ -14,6 +14,8 @@
 #include "tests/protocols/http/core/raw_client.hpp"
 #include "tests/protocols/local/deep_folder.hpp"
 
+namespace admin_tests {
+
 using namespace bv;
 using namespace bv::admin;
 namespace json = boost::json;
@@ -189,3 +191,5 @@ TEST_CASE("admin: a socket that can't be made is told") {
   REQUIRE_FALSE(made);
   CHECK(made.error().code == "listen_failed");
 }
+
+}  // namespace admin_tests

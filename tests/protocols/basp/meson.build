@@ -1,3 +1,2 @@
-test('basp', executable('basp_test', 'message_filter_test.cpp', 'middleman_test.cpp', include_directories: root_inc,
-  dependencies: [test_dep, caf_net_dep, caf_dep]),
-  suite: 'protocols/basp', timeout: 120)
+unit_tests += {'basp': {'program': 'protocols', 'suite': 'protocols/basp', 'timeout': 120,
+  'sources': files('message_filter_test.cpp', 'middleman_test.cpp')}}

@@ -10,6 +10,8 @@
 #include "tests/protocols/basp/caf_codec.hpp"
 #include "tests/protocols/cuts.hpp"
 
+namespace basp_tests {
+
 using namespace bv;
 using basp::message_filter;
 
@@ -237,3 +239,5 @@ TEST_CASE_FIXTURE(filter_fixture, "basp filter: CAF can read whatever passes of 
     }
   }));
 }
+
+}  // namespace basp_tests

@@ -8,6 +8,8 @@
 #include <caf/io/middleman.hpp>
 #include <caf/send.hpp>
 
+namespace basp_tests {
+
 using namespace std::chrono_literals;
 
 TEST_CASE("basp middleman: BASP is destroyed although a message from itself arrives as it stops") {
@@ -27,3 +29,5 @@ TEST_CASE("basp middleman: BASP is destroyed although a message from itself arri
   }
   CHECK(weak.get()->strong_refs.load() == 0);
 }
+
+}  // namespace basp_tests

@@ -2,6 +2,8 @@
 
 #include <doctest/doctest.h>
 
+namespace cluster_tests {
+
 using namespace bv;
 using namespace bv::cluster;
 
@@ -27,3 +29,5 @@ TEST_CASE("address: anything else is an error that shows what would be right") {
     CHECK(read.error().code == "bad_address");
   }
 }
+
+}  // namespace cluster_tests

@@ -9,6 +9,8 @@
 #include "tests/protocols/cluster/nodes.hpp"
 #include "tests/protocols/cluster/stranger.hpp"
 
+namespace cluster_tests {
+
 using namespace bv;
 using namespace bv::cluster;
 using runtime::interconnect;
@@ -267,3 +269,5 @@ TEST_CASE("link actor: a peer that never starts BASP is closed after the handsha
   CHECK(a.heard.wait_note("did not complete BASP's handshake"));
   CHECK(a.heard.ups(5) == 0);
 }
+
+}  // namespace cluster_tests

@@ -16,6 +16,8 @@
 #include "tests/protocols/cluster/nodes.hpp"
 #include "tests/protocols/cluster/stranger.hpp"
 
+namespace cluster_tests {
+
 using namespace bv;
 using namespace bv::cluster;
 
@@ -335,3 +337,5 @@ TEST_CASE("links: no call comes once stop has returned, wherever the links are b
     a.reset();
   }
 }
+
+}  // namespace cluster_tests

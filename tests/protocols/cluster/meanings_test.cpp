@@ -5,6 +5,8 @@
 #include "base/schema/cluster/meanings.hpp"
 #include "tests/protocols/cluster/nodes.hpp"
 
+namespace cluster_tests {
+
 using namespace bv;
 using namespace bv::cluster;
 
@@ -69,3 +71,5 @@ TEST_CASE("meanings: more than a hello of before could hold") {
   a.connect({&b});
   CHECK(a.heard.wait_note("seat.Event.event3997 would be read as event3998"));
 }
+
+}  // namespace cluster_tests

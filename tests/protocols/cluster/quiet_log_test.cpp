@@ -4,6 +4,8 @@
 
 #include <vector>
 
+namespace cluster_tests {
+
 using namespace bv;
 using namespace bv::cluster;
 using namespace std::chrono_literals;
@@ -47,3 +49,5 @@ TEST_CASE("quiet log: what it remembers is bounded; the oldest is forgotten") {
   w.say("peer 0", "refused");
   CHECK(w.lines.size() == before + 1);
 }
+
+}  // namespace cluster_tests

@@ -5,6 +5,8 @@
 #include "tests/protocols/cluster/nodes.hpp"
 #include "tests/protocols/cluster/stranger.hpp"
 
+namespace cluster_tests {
+
 using namespace bv;
 using namespace bv::cluster;
 using namespace std::chrono_literals;
@@ -203,3 +205,5 @@ TEST_CASE("refusals: a node does not start with files that the others would refu
   REQUIRE(opened);
   CHECK((*opened)->start({.node = node(1), .name = "c"}, heard).error().code == "certificate_role_mismatch");
 }
+
+}  // namespace cluster_tests

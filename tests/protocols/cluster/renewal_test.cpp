@@ -8,6 +8,8 @@
 
 #include "tests/protocols/cluster/nodes.hpp"
 
+namespace cluster_tests {
+
 using namespace bv;
 using namespace bv::cluster;
 using namespace std::chrono_literals;
@@ -158,3 +160,5 @@ TEST_CASE("renewal: a link ends with the certificate that it was made with, and 
   w.renew(files, false);
   CHECK(b.heard.wait_up(3));
 }
+
+}  // namespace cluster_tests

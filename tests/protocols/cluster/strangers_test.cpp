@@ -7,6 +7,8 @@
 #include "tests/protocols/cluster/nodes.hpp"
 #include "tests/protocols/cluster/stranger.hpp"
 
+namespace cluster_tests {
+
 using namespace bv;
 using namespace bv::cluster;
 
@@ -292,3 +294,5 @@ TEST_CASE("strangers: a listener that answers with something else than a hello i
   CHECK(w.b.heard.wait([&] { return w.b.net->counts().links_lost == 2; }));
   CHECK(w.b.heard.frames(6).empty());
 }
+
+}  // namespace cluster_tests

@@ -2,6 +2,8 @@
 
 #include <doctest/doctest.h>
 
+namespace edge_tests {
+
 using bv::edge::network;
 
 TEST_CASE("network: it has the addresses that begin as it does, however they are written") {
@@ -14,3 +16,5 @@ TEST_CASE("network: it has the addresses that begin as it does, however they are
   CHECK(network::around("2001:db8:1:2:3::4", 24, 48)->text() == "2001:db8:1::/48");
   for (const auto* wrong : {"10.0.0.0/33", "10.0.0.0/", "10.0.0", "::/129", "host"}) CHECK_FALSE(network::parse(wrong));
 }
+
+}  // namespace edge_tests

@@ -4,6 +4,8 @@
 
 #include "tests/protocols/edge/empty_log.hpp"
 
+namespace edge_tests {
+
 using namespace bv;
 using edge::cluster_json;
 
@@ -37,3 +39,5 @@ TEST_CASE("cluster as JSON: nodes by name, and who leads where") {
       R"({"id":"b","address":"127.0.0.1:9102","standing":"active","self":false,"reached":false}],)"
       R"("shards":[{"shard":0,"leader":"b","lastOffset":7,"term":5},{"shard":1,"leader":"","lastOffset":7,"term":0,"mending":true}]})");
 }
+
+}  // namespace edge_tests

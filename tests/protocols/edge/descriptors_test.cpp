@@ -4,10 +4,12 @@
 
 #include "tests/protocols/edge/few_descriptors.hpp"
 
+namespace edge_tests {
+
 using namespace bv::edge;
 
 TEST_CASE("descriptors: the newest tells how many are left") {
-  const test::few_descriptors few(5);
+  const edge::test::few_descriptors few(5);
   const int newest = ::open("/dev/null", O_RDONLY | O_CLOEXEC);
   CHECK(descriptors_left(newest) == 4);
   ::close(newest);
@@ -15,7 +17,7 @@ TEST_CASE("descriptors: the newest tells how many are left") {
 
 TEST_CASE("descriptors: the spare one can be given up once, and taken again") {
   spare_descriptor spare;
-  const test::few_descriptors none(0);
+  const edge::test::few_descriptors none(0);
   REQUIRE(::open("/dev/null", O_RDONLY | O_CLOEXEC) == -1);
   CHECK(spare.give());
   const int client = ::open("/dev/null", O_RDONLY | O_CLOEXEC);
@@ -26,3 +28,5 @@ TEST_CASE("descriptors: the spare one can be given up once, and taken again") {
   spare.take();
   CHECK(spare.give());
 }
+
+}  // namespace edge_tests

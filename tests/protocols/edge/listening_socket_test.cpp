@@ -14,6 +14,8 @@
 #include "protocols/local/socket_path.hpp"
 #include "tests/protocols/local/deep_folder.hpp"
 
+namespace edge_tests {
+
 using namespace bv;
 using edge::listening_socket;
 
@@ -99,3 +101,5 @@ TEST_CASE("listening socket: what is no socket stays where it is") {
   CHECK(std::filesystem::file_size(path) == 8);
   CHECK(listening_socket::open("unix:/nowhere/a.sock").error().code == "listen_failed");
 }
+
+}  // namespace edge_tests

@@ -2,6 +2,8 @@
 
 #include <doctest/doctest.h>
 
+namespace edge_tests {
+
 using bv::edge::believed_principal;
 using bv::edge::is_correlation;
 
@@ -23,3 +25,5 @@ TEST_CASE("principal: a correlation is short and can be read") {
        {std::string(), std::string(129, 'x'), std::string("a b"), std::string("\n"), std::string("\xc3\xa4")})
     CHECK_FALSE(is_correlation(wrong));
 }
+
+}  // namespace edge_tests

@@ -5,6 +5,8 @@
 #include <atomic>
 #include <future>
 
+namespace edge_tests {
+
 using bv::edge::worker_pool;
 
 TEST_CASE("worker pool: refuses what is too much, and finishes what it took") {
@@ -27,3 +29,5 @@ TEST_CASE("worker pool: refuses what is too much, and finishes what it took") {
   CHECK(done == 3);
   CHECK_FALSE(pool.run([&] { ++done; }));
 }
+
+}  // namespace edge_tests

@@ -2,6 +2,8 @@
 
 #include <doctest/doctest.h>
 
+namespace graphql_tests {
+
 using namespace bv::graphql;
 
 TEST_CASE("shelf: what is in use stays, and what is not goes, however much comes") {
@@ -20,3 +22,5 @@ TEST_CASE("shelf: what is in use stays, and what is not goes, however much comes
   }
   CHECK_FALSE(all.find("idle"));
 }
+
+}  // namespace graphql_tests

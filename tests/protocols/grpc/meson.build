@@ -1,5 +1,5 @@
-test('grpc', executable('grpc_test', 'calls/methods_test.cpp', 'protobuf/codec_test.cpp', schema_fixtures, dependencies: [test_dep, typed_dep]),
-  suite: 'protocols/grpc', timeout: 120)
+unit_tests += {'grpc': {'program': 'http', 'suite': 'protocols/grpc', 'timeout': 120,
+  'sources': files('calls/methods_test.cpp', 'protobuf/codec_test.cpp')}}
 foreach name, suites : {'interop': ['protocols/http'], 'clients': ['e2e'], 'protos': ['e2e', 'answers']}
   test('grpc ' + name, node, args: ['--test-reporter=spec', files(name + '_test.mjs'), typed_arguments], suite: suites, kwargs: typed_test)
 endforeach

@@ -4,6 +4,8 @@
 
 #include "tests/protocols/http/core/core_fixture.hpp"
 
+namespace http_tests {
+
 using namespace bv;
 using namespace bv::http;
 using namespace bv::http::test;
@@ -29,3 +31,5 @@ TEST_CASE("early server: it lives, says what it waits for, and then serves on th
   CHECK(client.answer().body == "GET /readyz ");
   started->reset();
 }
+
+}  // namespace http_tests

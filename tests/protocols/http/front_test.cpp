@@ -7,6 +7,8 @@
 #include "protocols/http/packing/gzip.hpp"
 #include "tests/protocols/rest/coupon_fixture.hpp"
 
+namespace http_tests {
+
 using namespace bv;
 using namespace bv::http;
 using namespace bv::http::test;
@@ -166,3 +168,5 @@ TEST_CASE("front: who does not take JSON gets a 406") {
   CHECK(s.ask("GET", "/api/coupons", "Accept: application/*\r\n").status == 200);
   CHECK(s.ask("GET", "/api/events/stream", "Accept: application/json\r\n").status == 406);
 }
+
+}  // namespace http_tests

@@ -6,6 +6,8 @@
 
 #include "protocols/http/packing/gzip.hpp"
 
+namespace http_tests {
+
 using namespace bv::http;
 
 TEST_CASE("negotiation: Accept, by the most specific range") {
@@ -74,3 +76,5 @@ TEST_CASE("gzip: what was packed comes out again, and nothing larger than allowe
   const auto packed = gzip("some text");
   CHECK_FALSE(gunzip(packed.substr(0, packed.size() - 3), 1000));
 }
+
+}  // namespace http_tests

@@ -3,6 +3,8 @@
 
 #include "tests/protocols/rest/coupon_fixture.hpp"
 
+namespace http_tests {
+
 using namespace bv;
 using namespace bv::http;
 using namespace bv::rest::test;
@@ -54,3 +56,5 @@ TEST_CASE("server: stops twice, and with answers still to come") {
   s.stop();
   CHECK(client.closed());
 }
+
+}  // namespace http_tests

@@ -7,6 +7,8 @@
 
 #include "tests/protocols/cuts.hpp"
 
+namespace http_client_tests {
+
 using namespace bv;
 using namespace bv::http_client;
 
@@ -71,3 +73,5 @@ TEST_CASE("answer reader: takes answers apart, and says which is the last") {
   CHECK(outcome_of({"HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n2\r\nhi\r\n0\r\n\r\nHTTP/1.0 200 OK\r\nETag: "
                     "\"7\"\r\n\r\nto the end"}) == std::vector<std::string>{"200  hi", "200 \"7\" to the end (last)"});
 }
+
+}  // namespace http_client_tests

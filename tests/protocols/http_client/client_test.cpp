@@ -11,6 +11,8 @@
 #include <thread>
 #include <vector>
 
+namespace http_client_tests {
+
 using namespace bv;
 using namespace bv::http_client;
 using namespace std::chrono_literals;
@@ -174,3 +176,5 @@ TEST_CASE("http client: a Unix socket that is not there is told by its path") {
   CHECK_EQ(came.error().code, "connect_failed");
   CHECK(came.error().message.find("/nowhere/admin.sock") != std::string::npos);
 }
+
+}  // namespace http_client_tests

@@ -11,6 +11,8 @@
 #include <thread>
 #include <vector>
 
+namespace http_client_tests {
+
 using namespace bv;
 using namespace bv::http_client;
 using namespace std::chrono_literals;
@@ -125,3 +127,5 @@ TEST_CASE("http connection: nobody listens") {
   REQUIRE(!refused);
   CHECK(refused.error().code == "connect_failed");
 }
+
+}  // namespace http_client_tests

@@ -1,2 +1,2 @@
-local_test = executable('local_test', 'socket_path_test.cpp', dependencies: [test_dep, client_dep])
-test('local', local_test, suite: 'protocols/local')
+unit_tests += {'local': {'program': 'http', 'suite': 'protocols/local',
+  'sources': files('socket_path_test.cpp')}}

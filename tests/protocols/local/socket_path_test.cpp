@@ -7,6 +7,8 @@
 
 #include "tests/protocols/local/deep_folder.hpp"
 
+namespace local_tests {
+
 using namespace bv;
 using namespace bv::local;
 
@@ -31,3 +33,5 @@ TEST_CASE("socket path: a folder that is not there, and a name that is too long,
   const deep_folder deep;
   CHECK(socket_path::of(deep.path + "/" + std::string(100, 'x')).error().code == "bad_socket_path");
 }
+
+}  // namespace local_tests

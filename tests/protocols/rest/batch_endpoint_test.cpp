@@ -5,6 +5,8 @@
 
 #include "tests/protocols/rest/coupon_fixture.hpp"
 
+namespace rest_tests {
+
 using namespace bv;
 using namespace bv::rest;
 using namespace bv::rest::test;
@@ -155,3 +157,5 @@ TEST_CASE("batch: there are limits, and nothing of a request beyond them happens
   CHECK(send(s, "\n\n").status == 400);
   CHECK(s.ask("POST", "/api/commands", "", R"({"entity":"coupon/x"})").status == 415);
 }
+
+}  // namespace rest_tests

@@ -9,6 +9,8 @@
 
 #include "tests/protocols/rest/coupon_fixture.hpp"
 
+namespace rest_tests {
+
 using namespace bv;
 using namespace bv::rest::test;
 
@@ -325,3 +327,5 @@ TEST_CASE("command: clients at once never get each other's answers") {
   for (auto& one : clients) one.join();
   CHECK(right == 400);
 }
+
+}  // namespace rest_tests

@@ -6,6 +6,8 @@
 #include "protocols/http/packing/gzip.hpp"
 #include "tests/protocols/rest/coupon_fixture.hpp"
 
+namespace rest_tests {
+
 using namespace bv;
 using namespace bv::rest::test;
 using http::gunzip;
@@ -85,3 +87,5 @@ TEST_CASE("documents: the index names types, their routes and queries") {
   CHECK(index.at("types").at(0).at("routes").as_array().size() == 5);
   CHECK(index.at("queries").at(0).at("path").as_string() == "/api/coupons");
 }
+
+}  // namespace rest_tests

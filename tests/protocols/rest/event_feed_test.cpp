@@ -6,6 +6,8 @@
 
 #include "tests/protocols/rest/coupon_fixture.hpp"
 
+namespace rest_tests {
+
 using namespace bv;
 using namespace bv::rest;
 using namespace bv::rest::test;
@@ -277,3 +279,5 @@ TEST_CASE("feed: HEAD on a stream is only a head") {
   CHECK(s.ask("HEAD", "/api/events/stream").field("Content-Type") == "text/event-stream");
   CHECK(s.http->counts()->streams_open == 0);
 }
+
+}  // namespace rest_tests

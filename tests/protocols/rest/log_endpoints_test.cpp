@@ -6,6 +6,8 @@
 
 #include "tests/protocols/rest/coupon_fixture.hpp"
 
+namespace rest_tests {
+
 using namespace bv;
 using namespace bv::rest;
 using namespace bv::rest::test;
@@ -136,3 +138,5 @@ TEST_CASE("cluster: the node and its shards") {
   CHECK(holds(answer, R"("lastOffset":1)"));
   CHECK(holds(answer, R"({"shard":3,)"));
 }
+
+}  // namespace rest_tests

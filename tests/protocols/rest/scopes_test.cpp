@@ -2,6 +2,8 @@
 // covers: protocols/edge/door/door.cpp
 #include "tests/protocols/rest/coupon_fixture.hpp"
 
+namespace rest_tests {
+
 using namespace bv;
 using namespace bv::rest::test;
 
@@ -79,3 +81,5 @@ TEST_CASE("scopes: events of a type that the node does not know are for who has 
   CHECK_FALSE(s.door.clear(all_that_is_known, former).has_value());
   CHECK(s.door.clear(all_that_is_known, {})->filter().interests().size() == 2);
 }
+
+}  // namespace rest_tests

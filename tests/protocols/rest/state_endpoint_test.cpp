@@ -5,6 +5,8 @@
 #include "protocols/http/packing/gzip.hpp"
 #include "tests/protocols/rest/coupon_fixture.hpp"
 
+namespace rest_tests {
+
 using namespace bv;
 using namespace bv::rest;
 using namespace bv::rest::test;
@@ -173,3 +175,5 @@ TEST_CASE("query, history: they wait until the node has what was committed, unle
     CHECK(s.ask("GET", path + separator + "consistency=soon").status == 400);
   }
 }
+
+}  // namespace rest_tests

@@ -7,6 +7,8 @@
 #include <random>
 #include <string>
 
+namespace rpc_tests {
+
 using namespace bv;
 using rpc::batched_stream;
 
@@ -64,3 +66,5 @@ TEST_CASE("batched stream: a writer waits when nobody reads, and hears when nobo
   world.there = nullptr;
   CHECK_THROWS_AS(writing.wait(world.io.waitScope), kj::Exception);
 }
+
+}  // namespace rpc_tests

@@ -9,6 +9,8 @@
 #include "tests/protocols/rest/contracts/coupon_book.hpp"
 #include "tests/protocols/rest/contracts/coupon_search.hpp"
 
+namespace rpc_tests {
+
 using namespace bv;
 using rpc::received_contracts;
 
@@ -56,3 +58,5 @@ TEST_CASE("contract nodes: a contract with what this version does not know is pa
   CHECK(received.aggregates()[0]->name() == "coupon_book");
   CHECK(received.queries().size() == 1);
 }
+
+}  // namespace rpc_tests

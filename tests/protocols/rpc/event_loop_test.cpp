@@ -5,6 +5,8 @@
 #include <future>
 #include <thread>
 
+namespace rpc_tests {
+
 using namespace bv;
 using rpc::event_loop;
 
@@ -52,3 +54,5 @@ TEST_CASE("event loop: what comes after its end is refused, answers too") {
   late(1);
   CHECK_FALSE(box->post([] { FAIL("nobody runs this"); }));
 }
+
+}  // namespace rpc_tests

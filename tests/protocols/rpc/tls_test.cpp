@@ -11,6 +11,8 @@
 #include "tests/protocols/rpc/raw_peer.hpp"
 #include "tests/protocols/rpc/served_coupons.hpp"
 
+namespace rpc_tests {
+
 using namespace bv;
 using namespace bv::rpc;
 using namespace bv::rpc::test;
@@ -86,3 +88,5 @@ TEST_CASE("TLS: files that are none are named") {
   CHECK(server_tls("/nowhere", path).error().context == "/nowhere");
   CHECK(client_tls(path).error().code == "bad_certificate");
 }
+
+}  // namespace rpc_tests

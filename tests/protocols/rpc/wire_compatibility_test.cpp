@@ -10,6 +10,8 @@
 
 #include "tests/roots.hpp"
 
+namespace rpc_tests {
+
 namespace {
 
 using node_map = std::map<std::uint64_t, capnp::Schema>;
@@ -71,3 +73,5 @@ TEST_CASE("wire: programs that speak the released protocol get on with this one"
   CHECK(before.size() > 20);
   CHECK(break_between(before, nodes_of(present, "protocols/rpc/rpc.capnp")) == "");
 }
+
+}  // namespace rpc_tests

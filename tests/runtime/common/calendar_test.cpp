@@ -12,6 +12,8 @@
 #include "runtime/common/local_text.hpp"
 #include "runtime/common/zones/zone_file.hpp"
 
+namespace common_tests {
+
 using namespace bv;
 using namespace bv::common;
 using namespace std::chrono_literals;
@@ -139,3 +141,5 @@ TEST_CASE("zone file: each form of a footer's rule is read, and a damaged file i
     CHECK(!with_footer(footer));
   for (std::size_t size = 0; size < whole.size(); ++size) REQUIRE(!parse_zone_file(whole.substr(0, size)));
 }
+
+}  // namespace common_tests

@@ -4,6 +4,8 @@
 
 #include "runtime/common/money.hpp"
 
+namespace common_tests {
+
 using namespace bv;
 using namespace bv::common;
 
@@ -41,3 +43,5 @@ TEST_CASE("currency: what is no amount is refused, and told how one is written")
   CHECK(parse_amount("x", "JPY").error().message.find("1250") != std::string::npos);
   CHECK(parse_amount("-0.05", "USD") == -5);
 }
+
+}  // namespace common_tests

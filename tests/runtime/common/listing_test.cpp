@@ -2,6 +2,8 @@
 
 #include "tests/runtime/common/read_model.hpp"
 
+namespace common_tests {
+
 using namespace bv;
 using namespace bv::common;
 using namespace bv::test;
@@ -96,3 +98,5 @@ TEST_CASE("listing: a cursor that was not given for this order is refused") {
   const auto page = fill_page(rows, {"x/"}, 'x', "garbage", 5, [](const index_entry&) -> result<bool> { return true; });
   CHECK(page.error().kind == error_kind::invalid);
 }
+
+}  // namespace common_tests

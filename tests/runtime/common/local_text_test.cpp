@@ -2,6 +2,8 @@
 
 #include <doctest/doctest.h>
 
+namespace common_tests {
+
 using namespace bv;
 using namespace bv::common;
 
@@ -26,3 +28,5 @@ TEST_CASE("local text: a result does not depend on what was formatted before") {
     CHECK(money_in("en", {5, "EUR"}) == "€0.05");
   }
 }
+
+}  // namespace common_tests

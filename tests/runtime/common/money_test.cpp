@@ -4,6 +4,8 @@
 
 #include <limits>
 
+namespace common_tests {
+
 using namespace bv;
 using namespace bv::common;
 
@@ -33,3 +35,5 @@ TEST_CASE("money: people read it in units and cents") {
   CHECK(to_text({-12'05, "EUR"}) == "-12.05 EUR");
   CHECK(to_text({least, "USD"}) == "-92233720368547758.08 USD");
 }
+
+}  // namespace common_tests

@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+namespace common_tests {
+
 using namespace bv::common;
 
 namespace {
@@ -110,3 +112,5 @@ TEST_CASE("text: what is no UTF-8 does no harm") {
   CHECK(folded("\xff") == "\ufffd");
   CHECK(words_to_find("\xc3 mug\xff").size() >= 1);
 }
+
+}  // namespace common_tests

@@ -4,6 +4,8 @@
 
 #include <vector>
 
+namespace common_tests {
+
 using namespace bv::common;
 
 TEST_CASE("translated: the nearest language that has the text counts") {
@@ -17,3 +19,5 @@ TEST_CASE("translated: the nearest language that has the text counts") {
   CHECK(in("de-CH") == "Becher");
   for (const auto* other : {"", "fr", "den"}) CHECK(in(other) == "Mug");
 }
+
+}  // namespace common_tests

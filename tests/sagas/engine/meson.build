@@ -2,14 +2,9 @@
 saga_world_dep = declare_dependency(dependencies: sagas_dep,
   link_with: static_library('saga_world', 'saga_world.cpp', include_directories: root_inc, dependencies: sagas_dep))
 
-sagas_engine_test = executable('sagas_engine_test',
-  'changed_code_test.cpp', 'reaction_test.cpp',
-  'core_test.cpp', 'delivery_test.cpp', 'policies_test.cpp', 'saga_list_test.cpp', 'supervisor_crash_test.cpp', 'supervisor_test.cpp',
-  'supervisor_undo_test.cpp', 'waiting_test.cpp',
-  'http/http_call_test.cpp',
-  'schedules/rule_test.cpp', 'supervisor/barrier_test.cpp', 'supervisor/saga_trace_test.cpp',
-  'released_runs_test.cpp', 'signals_test.cpp', 'workflow_crash_test.cpp', 'workflow_loop_test.cpp', 'workflow_test.cpp',
-  'workflow_children_test.cpp', 'workflow_faults_test.cpp', 'workflow_timeout_test.cpp',
-  include_directories: root_inc,
-  dependencies: [test_dep, saga_world_dep, schema_compatibility_dep])
-test('sagas_engine', sagas_engine_test, suite: 'sagas/engine', timeout: 120)
+unit_tests += {'sagas_engine': {'program': 'sagas', 'suite': 'sagas/engine', 'timeout': 120,
+  'sources': files('changed_code_test.cpp', 'reaction_test.cpp', 'core_test.cpp', 'delivery_test.cpp', 'policies_test.cpp',
+    'saga_list_test.cpp', 'supervisor_crash_test.cpp', 'supervisor_test.cpp', 'supervisor_undo_test.cpp', 'waiting_test.cpp',
+    'http/http_call_test.cpp', 'schedules/rule_test.cpp', 'supervisor/barrier_test.cpp', 'supervisor/saga_trace_test.cpp',
+    'released_runs_test.cpp', 'signals_test.cpp', 'workflow_crash_test.cpp', 'workflow_loop_test.cpp', 'workflow_test.cpp',
+    'workflow_children_test.cpp', 'workflow_faults_test.cpp', 'workflow_timeout_test.cpp')}}

@@ -184,7 +184,7 @@ TEST_CASE("schedules: a run has its scheduled time in its ID and its input, also
             .input = R"( {"plan": 1})",
             .time_field = "period"});
   CHECK(to_rfc3339(node.read().upcoming.at(3).at) == "2020-04-01T07:00:00Z");
-  CHECK(next_time("0 9 1 * *", "Europe/Berlin", node.clock.now()) == node.read().upcoming.at(0).at);
+  CHECK(bv::next_time("0 9 1 * *", "Europe/Berlin", node.clock.now()) == node.read().upcoming.at(0).at);
   node.restart(20 * 24h);
   const auto late = node.read<run::contract>("quick-job-20200101T080000Z");
   CHECK(late.status == run::status::completed);

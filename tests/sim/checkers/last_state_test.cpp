@@ -13,7 +13,7 @@ void show(history& h, const std::string& id, std::uint64_t version, const typena
                            Contract::encode(state), h.now()});
 }
 
-const common::money price{1250, "USD"};
+const common::money mug_price{1250, "USD"};
 
 /// A shelf at version 2 and a cart at version 1, shown as they are.
 history two_entities() {
@@ -27,7 +27,7 @@ history two_entities() {
                              .reserved = 2,
                              .received = 10,
                              .reservations = {{"A", 2, {7}}}});
-  show<cart::contract>(h, "ada", 1, {.lines = {mugs(1)}, .total = price, .touched_at = {5}});
+  show<cart::contract>(h, "ada", 1, {.lines = {mugs(1)}, .total = mug_price, .touched_at = {5}});
   return h;
 }
 
@@ -63,7 +63,7 @@ TEST_CASE("last state: another content is found") {
   auto h = two_entities();
   h.seen.states.clear();
   show<inventory::contract>(h, "MUG", 2, {.sku = "MUG", .product_id = "P1", .available = 10, .received = 10});
-  show<cart::contract>(h, "ada", 1, {.lines = {mugs(1)}, .total = price, .touched_at = {6}});
+  show<cart::contract>(h, "ada", 1, {.lines = {mugs(1)}, .total = mug_price, .touched_at = {6}});
   CHECK(says(judge_last_states(h), "n1 inventory/MUG shows a state that does not match its events at version 2"));
   CHECK(judge_last_states(h).size() == 2);
 }

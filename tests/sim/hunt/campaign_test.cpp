@@ -12,6 +12,8 @@
 #include "tests/sim/shop.hpp"
 #include "tests/storage/worlds.hpp"
 
+namespace sim_hunt_tests {
+
 using namespace bv;
 using namespace bv::sim;
 
@@ -80,7 +82,7 @@ TEST_CASE("campaign: its outcomes come in the order of the seeds and are the sam
 TEST_CASE("campaign: a run in a process of its own is the run that it is in ours") {
   const auto what = scenario_of("");
   const auto there = outcome_of(what);
-  const auto here = run(draw(what, 1), {.tracing = {}, .folder = {}});
+  const auto here = sim::run(draw(what, 1), {.tracing = {}, .folder = {}});
   REQUIRE(here.has_value());
   CHECK(there.hash == here->hash);
   CHECK(there.digest == here->digest);
@@ -201,3 +203,5 @@ TEST_CASE("campaign: a plan that is wrong is an error, not an outcome") {
   REQUIRE_FALSE(outcome.has_value());
   CHECK(outcome.error().code == "plan_entity_unknown");
 }
+
+}  // namespace sim_hunt_tests

@@ -9,6 +9,8 @@
 #include <cstdlib>
 #include <string>
 
+namespace sim_hunt_tests {
+
 using namespace bv;
 using namespace bv::sim;
 
@@ -177,3 +179,5 @@ TEST_CASE("child: it ends when its parent is killed") {
   CHECK(end.signal == SIGKILL);
   CHECK(end.said.empty());
 }
+
+}  // namespace sim_hunt_tests

@@ -6,6 +6,8 @@
 #include <algorithm>
 #include <set>
 
+namespace sim_hunt_tests {
+
 using namespace bv::sim;
 
 namespace {
@@ -109,3 +111,5 @@ TEST_CASE("ddmin: what is kept is 1-minimal for any predicate, and no subset is 
     }
   }));
 }
+
+}  // namespace sim_hunt_tests

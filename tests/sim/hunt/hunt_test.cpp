@@ -5,6 +5,8 @@
 #include <vector>
 #include "tests/sim/shop.hpp"
 
+namespace sim_hunt_tests {
+
 using namespace bv;
 using namespace bv::sim;
 
@@ -75,3 +77,5 @@ TEST_CASE("hunt: what a scenario is there to break is no surprise, anything else
   CHECK(is_surprise(purchase("in = [2]"), other));
   CHECK_FALSE(is_surprise(purchase("in = [2]"), seed_outcome{}));
 }
+
+}  // namespace sim_hunt_tests

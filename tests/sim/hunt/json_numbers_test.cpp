@@ -4,6 +4,8 @@
 
 #include <optional>
 
+namespace sim_hunt_tests {
+
 using namespace bv::sim;
 
 namespace {
@@ -45,3 +47,5 @@ TEST_CASE("json numbers: the change sees the number, and may refuse") {
   }));
   CHECK(json == "[5,-9223372036854775808]");
 }
+
+}  // namespace sim_hunt_tests

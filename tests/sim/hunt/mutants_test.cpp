@@ -13,6 +13,8 @@
 #include "tests/roots.hpp"
 #include "tests/sim/shop.hpp"
 
+namespace sim_hunt_tests {
+
 using namespace bv;
 using namespace bv::sim;
 
@@ -97,3 +99,5 @@ TEST_CASE("mutation: only the one that was chosen is there") {
 static_assert(!mutants_compiled_in && !mutated("acknowledge-before-fsync"));
 
 #endif
+
+}  // namespace sim_hunt_tests

@@ -6,6 +6,8 @@
 #include <filesystem>
 #include <fstream>
 
+namespace sim_hunt_tests {
+
 using bv::sim::run_folder;
 
 TEST_CASE("run folder: each is new, and gone with what is in it") {
@@ -35,3 +37,5 @@ TEST_CASE("run folder: a missing temporary directory gives no folder, and the er
   CHECK(path.empty());
   CHECK(bv::sim::no_folder_in("").context == "TMPDIR");
 }
+
+}  // namespace sim_hunt_tests

@@ -8,6 +8,8 @@
 #include "actors/shop/commerce/sim/shelf.hpp"
 #include "tests/sim/shop.hpp"
 
+namespace sim_hunt_tests {
+
 using namespace bv;
 using namespace bv::sim;
 using namespace std::chrono_literals;
@@ -196,3 +198,5 @@ TEST_CASE("shrink: a fault that needs regions leaves one node in each") {
   CHECK(without.where.nodes == 1);
   CHECK_FALSE(without.where.has_regions());
 }
+
+}  // namespace sim_hunt_tests

@@ -7,6 +7,8 @@
 #include "sim/plan/scenario/write_scenario.hpp"
 #include "tests/sim/shop.hpp"
 
+namespace sim_hunt_tests {
+
 using namespace bv::sim;
 
 namespace {
@@ -50,3 +52,5 @@ TEST_CASE("shrink: what is left of a drawn plan has nothing wrong and can be han
   }
   CHECK(tried > 100);
 }
+
+}  // namespace sim_hunt_tests

@@ -9,6 +9,8 @@
 #include "sim/hunt/shrink.hpp"
 #include "tests/sim/shop.hpp"
 
+namespace sim_hunt_tests {
+
 using namespace bv;
 using namespace bv::sim;
 using namespace std::chrono_literals;
@@ -310,3 +312,5 @@ TEST_CASE("simplify: clients start at the beginning, shelves are like others") {
   CHECK(scarce.clients[0].start == 5200ms);
   CHECK(shelves_of(scarce)[0].stock == 2);
 }
+
+}  // namespace sim_hunt_tests

@@ -4,6 +4,8 @@
 
 #include "actors/shop/commerce/contracts/cart.hpp"
 
+namespace sim_plan_tests {
+
 using namespace bv::sim;
 namespace cart = bv::commerce::cart;
 
@@ -40,3 +42,5 @@ TEST_CASE("command body: limits hold for what is made up, too") {
   CHECK(command_of("checkout", "[]").error().code == "malformed_json");
   CHECK(command_of("checkout", R"({"orderId": null})").error().code == "wrong_type");
 }
+
+}  // namespace sim_plan_tests

@@ -11,6 +11,8 @@
 #include "sim/plan/scenario/draw.hpp"
 #include "tests/sim/shop.hpp"
 
+namespace sim_plan_tests {
+
 using namespace bv;
 using namespace bv::sim;
 
@@ -115,3 +117,5 @@ TEST_CASE("crowd: a scenario names the type, which must be there") {
       read_scenario("name = \"x\"\n[[crowd]]\ntype = \"cart\"\n[[crowd]]\ntype = \"cart\"\n", "x.toml", hosted())
           .has_value());
 }
+
+}  // namespace sim_plan_tests

@@ -15,6 +15,8 @@
 #include "tests/roots.hpp"
 #include "tests/sim/shop.hpp"
 
+namespace sim_plan_tests {
+
 using namespace bv::sim;
 
 namespace {
@@ -159,3 +161,5 @@ TEST_CASE("documentation: the example is a scenario that the shop can follow") {
   for (std::uint64_t seed = read->seeds.first; seed <= read->seeds.last; ++seed)
     for (const auto& wrong : check_scenario(draw(*read, seed))) FAIL(bv::describe(wrong));
 }
+
+}  // namespace sim_plan_tests

@@ -7,6 +7,8 @@
 
 #include "tests/sim/shop.hpp"
 
+namespace sim_plan_tests {
+
 using namespace bv;
 using namespace bv::sim;
 
@@ -59,3 +61,5 @@ TEST_CASE("made-up body: what the edge would make up is in it, plain if a new id
   CHECK(body_of("cart", "checkout", 1, nothing_known).at("orderId") == "new-orderId");
   CHECK(body_of("barcode", "create", 1, nothing_known).at("seal").as_string().size() >= 20);
 }
+
+}  // namespace sim_plan_tests

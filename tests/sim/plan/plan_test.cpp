@@ -2,6 +2,8 @@
 
 #include <doctest/doctest.h>
 
+namespace sim_plan_tests {
+
 using namespace bv::sim;
 
 TEST_CASE("plan: two are equal only if all of the limits and of the processor's temper are") {
@@ -20,3 +22,5 @@ TEST_CASE("plan: two are equal only if all of the limits and of the processor's 
   other.processor.seed += 1;
   CHECK(one != other);
 }
+
+}  // namespace sim_plan_tests

@@ -10,6 +10,8 @@
 #include "tests/seeds.hpp"
 #include "tests/sim/shop.hpp"
 
+namespace sim_plan_tests {
+
 using namespace bv::sim;
 
 TEST_CASE("shipped: each scenario bears the name of its file and says what it shows") {
@@ -56,3 +58,5 @@ TEST_CASE("shipped: the swarm has every short fault but bit rot and commands by 
     CHECK(runs_with[kind] < 190);
   }
 }
+
+}  // namespace sim_plan_tests

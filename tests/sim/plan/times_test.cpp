@@ -2,6 +2,8 @@
 
 #include <doctest/doctest.h>
 
+namespace sim_plan_tests {
+
 using namespace bv::sim;
 using namespace std::chrono_literals;
 
@@ -54,3 +56,5 @@ TEST_CASE("times: a span has two ends in order, or one") {
   CHECK(parse_span("2s..5ms").error().message.find("ends before it begins") != std::string::npos);
   CHECK_FALSE(parse_span("5ms..").has_value());
 }
+
+}  // namespace sim_plan_tests

@@ -7,6 +7,8 @@
 #include "base/schema/json/json.hpp"
 #include "tests/sim/shop.hpp"
 
+namespace sim_record_tests {
+
 using namespace bv;
 using namespace bv::sim;
 using namespace bv::sim::testing;
@@ -189,3 +191,5 @@ TEST_CASE("node source: offers the sagas that the node lists") {
   REQUIRE(like);
   CHECK(*like == std::vector<std::string>{"checkout-o-1", "checkout-o-2"});
 }
+
+}  // namespace sim_record_tests

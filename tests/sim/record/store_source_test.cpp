@@ -6,6 +6,8 @@
 #include "tests/sim/record/replay.hpp"
 #include "tests/storage/batches.hpp"
 
+namespace sim_record_tests {
+
 using namespace bv;
 using namespace bv::sim;
 using namespace bv::sim::testing;
@@ -77,3 +79,5 @@ TEST_CASE(
   CHECK_EQ(other.error().code, "shards_changed");
   CHECK(other.error().message.find("--shards") != std::string::npos);
 }
+
+}  // namespace sim_record_tests

@@ -13,6 +13,8 @@
 #include "tests/sim/shop.hpp"
 #include "tests/sim/world/shop_in_world.hpp"
 
+namespace sim_run_tests {
+
 using namespace bv;
 using namespace bv::sim;
 using namespace bv::sim::testing;
@@ -350,3 +352,5 @@ TEST_CASE("client: a script that names what is not there is refused before anyth
   CHECK(with(fills) == "none");
   CHECK(world.history.empty());
 }
+
+}  // namespace sim_run_tests

@@ -14,6 +14,8 @@
 #include "tests/sim/shop.hpp"
 #include "tests/sim/world/shop_in_world.hpp"
 
+namespace sim_run_tests {
+
 using namespace bv;
 using namespace bv::sim;
 using namespace bv::sim::testing;
@@ -144,3 +146,5 @@ TEST_CASE("fault driver: a node that is stopping when all is healed comes back")
   CHECK(first->serving());
   CHECK_FALSE(first->stopping());
 }
+
+}  // namespace sim_run_tests

@@ -13,6 +13,8 @@
 #include "tests/sim/shop.hpp"
 #include "tests/sim/world/shop_in_world.hpp"
 
+namespace sim_run_tests {
+
 using namespace bv;
 using namespace bv::sim;
 using namespace bv::sim::testing;
@@ -352,3 +354,5 @@ TEST_CASE("fault driver: what lasts is told at both ends, also if it is healed b
                                                                {"processor", 4s}, {"n2", 1s}, {"n2", 1s}};
   CHECK(bands == expected);
 }
+
+}  // namespace sim_run_tests

@@ -2,6 +2,8 @@
 
 #include <doctest/doctest.h>
 
+namespace sim_run_tests {
+
 using namespace bv::sim;
 
 TEST_CASE("json field: it is found by its path, through objects and lists") {
@@ -30,3 +32,5 @@ TEST_CASE("json field: what is not there is nothing, and so is what is no JSON")
   CHECK_FALSE(json_field(R"({"a":)", "a").has_value());
   CHECK_FALSE(json_field("", "a").has_value());
 }
+
+}  // namespace sim_run_tests

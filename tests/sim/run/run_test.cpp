@@ -13,6 +13,8 @@
 #include "tests/sim/run/purchase.hpp"
 #include "tests/storage/worlds.hpp"
 
+namespace sim_run_tests {
+
 using namespace bv;
 using namespace bv::sim;
 using namespace bv::sim::testing;
@@ -57,7 +59,7 @@ bool breaks(const run_outcome& outcome, std::string_view invariant) {
 }
 
 std::string error_of(const plan& what) {
-  const auto outcome = run(what, {.tracing = {}, .folder = {}});
+  const auto outcome = sim::run(what, {.tracing = {}, .folder = {}});
   return outcome ? "none" : outcome.error().code;
 }
 
@@ -88,7 +90,7 @@ TEST_CASE("run: the same plan gives the same run, another seed another one") {
 
 TEST_CASE("run: the hash does not depend on what is kept of the trace") {
   const auto what = one_purchase();
-  const auto silent = run(what, {.tracing = {.keep = false}, .folder = {}});
+  const auto silent = sim::run(what, {.tracing = {.keep = false}, .folder = {}});
   REQUIRE(silent.has_value());
   CHECK(silent->what_happened.lines().empty());
   CHECK(silent->hash == run_well(what).hash);
@@ -290,3 +292,5 @@ TEST_CASE("run: a plan that names what is not there is refused") {
   what.faults = {{.when = {.at = 1s}, .what = command_fault{{.entity = "order/o1", .command = "launch"}}}};
   CHECK(error_of(what) == "plan_command_unknown");
 }
+
+}  // namespace sim_run_tests

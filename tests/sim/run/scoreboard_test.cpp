@@ -5,6 +5,8 @@
 #include <string>
 #include <vector>
 
+namespace sim_run_tests {
+
 using namespace bv;
 using namespace bv::sim;
 
@@ -96,3 +98,5 @@ TEST_CASE("scoreboard: records from the disk come in the order in which they wer
   CHECK(read[1].node == 1);
   CHECK(read[3].index == storage::log_index{2});
 }
+
+}  // namespace sim_run_tests

@@ -2,6 +2,8 @@
 
 #include <doctest/doctest.h>
 
+namespace sim_trace_tests {
+
 using namespace bv;
 using namespace bv::sim;
 
@@ -41,3 +43,5 @@ TEST_CASE("fault bands: a node that crashes is down until it starts, or to the e
                   {{4}, trace_kind::node, "n1", "starts"},
                   {{5}, trace_kind::client, "n2", "starts"}}) == pairs{{1, 3}, {2, 4}});
 }
+
+}  // namespace sim_trace_tests

@@ -7,6 +7,8 @@
 #include "sim/trace/render_json.hpp"
 #include "tests/sim/trace/example_report.hpp"
 
+namespace sim_trace_tests {
+
 using namespace bv;
 using namespace bv::sim;
 
@@ -123,3 +125,5 @@ TEST_CASE("html: lines that were not kept are told, and a run without lines has 
   CHECK(count(page, "were not kept") == 0);
   CHECK(data_in(page).at("time").as_array().empty());
 }
+
+}  // namespace sim_trace_tests

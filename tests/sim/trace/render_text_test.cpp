@@ -5,6 +5,8 @@
 
 #include "tests/sim/trace/example_report.hpp"
 
+namespace sim_trace_tests {
+
 using namespace bv;
 using namespace bv::sim;
 
@@ -78,3 +80,5 @@ TEST_CASE("text: one long place does not push all lines to the right") {
                                                           "00:00.000000    ada" + std::string(21, ' ') +
                                                           "  client   asks\n");
 }
+
+}  // namespace sim_trace_tests

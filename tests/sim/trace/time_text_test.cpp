@@ -2,6 +2,8 @@
 
 #include <doctest/doctest.h>
 
+namespace sim_trace_tests {
+
 using namespace bv;
 using namespace bv::sim;
 using namespace std::chrono_literals;
@@ -25,3 +27,5 @@ TEST_CASE("time text: a length in its two largest units") {
   CHECK(length_text(250ms) == "250 ms");
   CHECK(length_text(17us) == "17 µs");
 }
+
+}  // namespace sim_trace_tests

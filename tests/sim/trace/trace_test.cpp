@@ -5,6 +5,8 @@
 #include <array>
 #include <set>
 
+namespace sim_trace_tests {
+
 using namespace bv;
 using namespace bv::sim;
 
@@ -119,3 +121,5 @@ TEST_CASE("trace: each kind has a name of its own") {
   CHECK(names.size() == 9);
   CHECK_FALSE(names.contains("unknown"));
 }
+
+}  // namespace sim_trace_tests

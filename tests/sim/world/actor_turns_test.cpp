@@ -9,6 +9,8 @@
 #include <string>
 #include <vector>
 
+namespace sim_world_tests {
+
 using namespace bv;
 using namespace bv::sim;
 using namespace std::chrono_literals;
@@ -140,3 +142,5 @@ TEST_CASE("actor turns: a delayed message comes when time is told to have passed
   here.send_later(2, 3, 1s);
   CHECK(here.turns.next_due() == 1h + 1s);
 }
+
+}  // namespace sim_world_tests

@@ -9,6 +9,8 @@
 #include "storage/batch.hpp"
 #include "tests/sim/shop.hpp"
 
+namespace sim_world_tests {
+
 using namespace bv;
 using namespace bv::sim;
 namespace cart = bv::commerce::cart;
@@ -185,3 +187,5 @@ TEST_CASE("shop contracts: all that a node hosts, each found by its name") {
   CHECK(find_contract(contracts, "carts") == nullptr);
   CHECK(find_contract(contracts, "") == nullptr);
 }
+
+}  // namespace sim_world_tests

@@ -5,6 +5,8 @@
 #include <chrono>
 #include <string>
 
+namespace sim_world_tests {
+
 using namespace bv;
 using namespace bv::sim;
 using namespace std::chrono_literals;
@@ -102,3 +104,5 @@ TEST_CASE("event heap: a delay beyond the range of timestamps comes last") {
   in.run();
   CHECK(in.order == "ab");
 }
+
+}  // namespace sim_world_tests

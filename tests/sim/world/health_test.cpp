@@ -7,6 +7,8 @@
 #include "tests/sim/shop.hpp"
 #include "tests/sim/world/shop_in_world.hpp"
 
+namespace sim_world_tests {
+
 using namespace bv;
 using namespace bv::sim;
 using namespace bv::sim::testing;
@@ -116,3 +118,5 @@ TEST_CASE(
   here.pass(2s);
   CHECK(here.of(3) == "not_a_member");
 }
+
+}  // namespace sim_world_tests

@@ -6,6 +6,8 @@
 #include <chrono>
 #include <vector>
 
+namespace sim_world_tests {
+
 using namespace bv;
 using namespace bv::sim;
 using namespace std::chrono_literals;
@@ -146,3 +148,5 @@ TEST_CASE("network: with link streams, a message changes no delay on another lin
   CHECK(arrival_after(0, true) == arrival_after(3, true));
   CHECK(arrival_after(0, false) != arrival_after(3, false));
 }
+
+}  // namespace sim_world_tests

@@ -11,6 +11,8 @@
 #include "tests/storage/batches.hpp"
 #include "tests/storage/worlds.hpp"
 
+namespace sim_world_tests {
+
 using namespace bv;
 using namespace bv::sim;
 using namespace bv::sim::testing;
@@ -318,3 +320,5 @@ TEST_CASE("node disk: a process may close its store in peace, with a write under
     CHECK(world.written.size() == 2);
   }
 }
+
+}  // namespace sim_world_tests

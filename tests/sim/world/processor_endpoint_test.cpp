@@ -12,6 +12,8 @@
 #include "actors/shared/processor/contracts/payment_processor.hpp"
 #include "tests/sim/shop.hpp"
 
+namespace sim_world_tests {
+
 using namespace bv;
 using namespace bv::sim;
 using namespace std::chrono_literals;
@@ -215,3 +217,5 @@ TEST_CASE("processor: it dawdles as told") {
   CHECK(answer->after <= 20s + 2ms);
   CHECK(world.endpoint.books().held == 2500);
 }
+
+}  // namespace sim_world_tests

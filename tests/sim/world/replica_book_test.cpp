@@ -8,6 +8,8 @@
 #include "storage/batch.hpp"
 #include "tests/sim/world/disks.hpp"
 
+namespace sim_world_tests {
+
 using namespace bv;
 using namespace bv::sim;
 using bv::sim::testing::first_shard;
@@ -272,3 +274,5 @@ TEST_CASE("replica book: who was away leads when it has what was committed until
   REQUIRE(of.complaints.size() == 1);
   CHECK(of.complaints.front().starts_with("served_when_level: n3 leads a shard, and lacks"));
 }
+
+}  // namespace sim_world_tests

@@ -11,6 +11,8 @@
 
 #include "sim/world/newcomer.hpp"
 
+namespace sim_world_tests {
+
 using namespace bv;
 using namespace bv::sim;
 using namespace std::chrono_literals;
@@ -381,3 +383,5 @@ TEST_CASE("newcomer: asks a member until it is let in") {
   CHECK(found->founded.cluster == 1);
   CHECK(found->members.size() == 1);
 }
+
+}  // namespace sim_world_tests

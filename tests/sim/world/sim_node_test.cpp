@@ -10,6 +10,8 @@
 #include "tests/sim/world/disks.hpp"
 #include "tests/sim/world/shop_in_world.hpp"
 
+namespace sim_world_tests {
+
 using namespace bv;
 using namespace bv::sim;
 using namespace bv::sim::testing;
@@ -366,3 +368,5 @@ TEST_CASE("node: the spans of a traced command outlast a crash, which counts as 
   CHECK(traces.spans[1].parent_id == traces.spans[2].id);
   CHECK(traces.spans[2].name == "request");
 }
+
+}  // namespace sim_world_tests

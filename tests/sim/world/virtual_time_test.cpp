@@ -5,6 +5,8 @@
 #include <chrono>
 #include <memory>
 
+namespace sim_world_tests {
+
 using namespace bv;
 using namespace bv::sim;
 using namespace std::chrono_literals;
@@ -93,3 +95,5 @@ TEST_CASE("virtual timer: what was not due when it is destroyed never comes") {
   CHECK(world.run_one());
   CHECK_FALSE(came);
 }
+
+}  // namespace sim_world_tests

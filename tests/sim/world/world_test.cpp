@@ -7,6 +7,8 @@
 #include "tests/sim/shop.hpp"
 #include "tests/sim/world/shop_in_world.hpp"
 
+namespace sim_world_tests {
+
 using namespace bv;
 using namespace bv::sim;
 using namespace bv::sim::testing;
@@ -119,3 +121,5 @@ TEST_CASE("world: what a node commits and writes says whose it is") {
   CHECK(here.committed.front().node == 1);
   CHECK(writes == std::vector<std::pair<std::uint16_t, std::uint64_t>>{{1, 1}});
 }
+
+}  // namespace sim_world_tests

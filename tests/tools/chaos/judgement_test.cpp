@@ -8,6 +8,8 @@
 #include "tests/sim/checkers/history.hpp"
 #include "tools/chaos/traffic/shop_requests.hpp"
 
+namespace chaos_tests {
+
 using namespace bv;
 using namespace bv::chaos;
 namespace cart = bv::commerce::cart;
@@ -152,3 +154,5 @@ TEST_CASE("chaos judgement: what the nodes' disks disagree about, and read model
   CHECK(has(broken, "replicas_agree: n2 shard 3 batch 7"));
   CHECK(has(broken, "read_models_follow: n2 stock_view: row MUG"));
 }
+
+}  // namespace chaos_tests

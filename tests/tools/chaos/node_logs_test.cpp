@@ -9,6 +9,8 @@
 #include "tests/storage/batches.hpp"
 #include "tests/storage/worlds.hpp"
 
+namespace chaos_tests {
+
 using namespace bv;
 using namespace bv::chaos;
 using storage::event_offset;
@@ -150,3 +152,5 @@ TEST_CASE("chaos logs: read models are laid beside the first node's, without the
   CHECK(all.logs.read_models[1].kept == sim::read_model_rows{{"MUG", "3"}});
   CHECK(all.logs.read_models[1].rebuilt == sim::read_model_rows{{"MUG", "2"}});
 }
+
+}  // namespace chaos_tests

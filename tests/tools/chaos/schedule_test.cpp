@@ -6,6 +6,8 @@
 #include <map>
 #include <set>
 
+namespace chaos_tests {
+
 using namespace bv::chaos;
 
 namespace {
@@ -94,3 +96,5 @@ TEST_CASE("chaos schedule: each kind has a name that gives it back") {
   for (const auto kind : every_kind) CHECK(fault_named(name_of(kind)) == kind);
   CHECK(!fault_named("earthquake"));
 }
+
+}  // namespace chaos_tests

@@ -4,6 +4,8 @@
 
 #include "runtime/node/router.hpp"
 
+namespace chaos_tests {
+
 using namespace bv;
 using namespace bv::chaos;
 
@@ -90,3 +92,5 @@ TEST_CASE("chaos silences: percentiles are values that were measured") {
   CHECK(percentile({7}, 50) == 7);
   CHECK(percentile({}, 50) == 0);
 }
+
+}  // namespace chaos_tests

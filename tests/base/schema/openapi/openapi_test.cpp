@@ -154,7 +154,7 @@ TEST_CASE("openapi: what a page fills in by itself can be sent as it is") {
     CHECK_FALSE_MESSAGE(one.value().at("schema").as_object().contains("example"), one.key());
   }
   const auto& line = at(document, "/paths/~1api~1commands/post/requestBody/content/application~1x-ndjson/example");
-  CHECK(line.at("entity") == "cart/alice");
+  CHECK(line.at("entity") == "note/alice");
   // Nor does it invent numbers and letters where the contract knows better ones.
   const std::string given = sample_schemas + "EverythingInput/properties/";
   CHECK(at(document, given + "large/minimum").is_null());

@@ -1,4 +1,7 @@
 access_modules = custom_target('access_client_modules', kwargs: npm_modules, input: ['package.json', 'package-lock.json'])
+if not has_shop
+  subdir_done()
+endif
 policy_judge = executable('policy_judge', '../policy_judge.cpp', schema_fixtures, dependencies: [http_dep, app_domains_dep, boost_dep])
 # Only what has the node do something new runs beside sanitizers too.
 foreach name, how : {'provider': [bv, ['e2e']], 'issuers': [bv, ['e2e']], 'issuer_lines': [bv, ['e2e', 'answers']],

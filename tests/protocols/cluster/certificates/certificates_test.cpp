@@ -12,6 +12,8 @@
 #include "protocols/cluster/certificates/whole_file.hpp"
 #include "tests/protocols/cluster/nodes.hpp"
 
+namespace cluster_tests {
+
 using namespace bv;
 using namespace bv::cluster;
 using namespace std::chrono_literals;
@@ -261,3 +263,5 @@ TEST_CASE("whole file: it is there whole or not at all, and errors name it") {
   CHECK(code_of(failed) == "write_failed");
   CHECK(failed.error().context.starts_with(folder.path("none/f")));
 }
+
+}  // namespace cluster_tests

@@ -8,6 +8,8 @@
 
 #include "tests/protocols/cuts.hpp"
 
+namespace cluster_tests {
+
 using namespace bv;
 using namespace bv::cluster;
 
@@ -128,3 +130,5 @@ TEST_CASE("frame: the reader stops when it is told to") {
   CHECK(reader.read(stream, [&](frame_kind, const bytes&) { return ++seen, false; }));
   CHECK(seen == 1);
 }
+
+}  // namespace cluster_tests

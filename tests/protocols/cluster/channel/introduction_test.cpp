@@ -2,6 +2,8 @@
 
 #include <doctest/doctest.h>
 
+namespace cluster_tests {
+
 using namespace bv;
 using namespace bv::cluster;
 
@@ -76,3 +78,5 @@ TEST_CASE("introduction: this process is told apart from another one with its da
   other.hello.node = runtime::node_id(13);
   CHECK(code_of(check_introduction(other, someone(), nullptr)).empty());
 }
+
+}  // namespace cluster_tests

@@ -4,6 +4,8 @@
 
 #include "protocols/cluster/link_directory.hpp"
 
+namespace cluster_tests {
+
 using namespace bv;
 using namespace bv::cluster;
 
@@ -102,3 +104,5 @@ TEST_CASE("directory: a frame beyond the bound of frames is refused, one as larg
   CHECK_FALSE(directory.send(runtime::node_id(5), bytes(most + 1, 'x')));
   CHECK(directory.send(runtime::node_id(5), bytes(most, 'x')));
 }
+
+}  // namespace cluster_tests

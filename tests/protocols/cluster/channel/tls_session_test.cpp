@@ -6,6 +6,8 @@
 #include "protocols/cluster/channel/credentials.hpp"
 #include "tests/protocols/cluster/nodes.hpp"
 
+namespace cluster_tests {
+
 using namespace bv;
 using namespace bv::cluster;
 
@@ -115,3 +117,5 @@ TEST_CASE("tls session: an older TLS is refused") {
   REQUIRE_FALSE(fed);
   CHECK(fed.error().code == "tls_failed");
 }
+
+}  // namespace cluster_tests

@@ -2,6 +2,8 @@
 
 #include <doctest/doctest.h>
 
+namespace repl_terminal_tests {
+
 using namespace bv::repl;
 
 TEST_CASE("plain text: what a terminal would obey is written as its code") {
@@ -47,3 +49,5 @@ TEST_CASE("plain text: long text is broken at spaces, and a word never") {
   CHECK(wrapped("exactly twenty chars", 20, 0) == "exactly twenty chars");
   CHECK(wrapped("no terminal, no end of the line", 0, 4) == "no terminal, no end of the line");
 }
+
+}  // namespace repl_terminal_tests

@@ -4,6 +4,8 @@
 
 #include <boost/json.hpp>
 
+namespace repl_terminal_tests {
+
 using namespace bv::repl;
 namespace json = boost::json;
 
@@ -118,3 +120,5 @@ TEST_CASE("render: colours only where they are wanted") {
   CHECK(display_of(nowhere, nullptr).width == 0);
   CHECK_FALSE(display_of(nowhere, nullptr).colours);
 }
+
+}  // namespace repl_terminal_tests

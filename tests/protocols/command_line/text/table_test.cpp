@@ -6,6 +6,8 @@
 
 #include "protocols/command_line/text/plain_text.hpp"
 
+namespace repl_terminal_tests {
+
 using namespace bv::repl;
 
 namespace {
@@ -77,3 +79,5 @@ TEST_CASE("table: colours are around the heading, and only if there are any") {
   CHECK(to_text(one, 0, 0, true) == "\033[1mid\033[0m\na");
   CHECK(to_text(one, 0, 0, false) == "id\na");
 }
+
+}  // namespace repl_terminal_tests

@@ -20,6 +20,8 @@
 #include "protocols/edge/principal.hpp"
 #include "tests/base/schema/fixtures/sample.hpp"
 
+namespace edge_tests {
+
 using namespace bv;
 using fixtures::sample::contract;
 using sample_command = fixtures::sample::command;
@@ -381,3 +383,5 @@ TEST_CASE("guard: a user's signal reaches a saga only as a command that an earli
   node.refusal = error{error_kind::invalid, "unknown_member", "an earlier release"};
   CHECK(sent_by(named(guard, "ann")) == "cluster_upgrading");
 }
+
+}  // namespace edge_tests

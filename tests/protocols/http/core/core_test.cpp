@@ -11,6 +11,8 @@
 
 #include "tests/protocols/http/core/core_fixture.hpp"
 
+namespace http_tests {
+
 using namespace bv::http;
 using namespace bv::http::test;
 
@@ -359,3 +361,5 @@ TEST_CASE("core: latency and failures are measured for all requests but probes")
   CHECK(f.server->counts().request_latency.read().count == 2);
   CHECK(f.server->counts().requests_failed.value() == 1);
 }
+
+}  // namespace http_tests

@@ -2,6 +2,8 @@
 
 #include <doctest/doctest.h>
 
+namespace http_tests {
+
 using namespace bv;
 using namespace bv::http;
 
@@ -49,3 +51,5 @@ TEST_CASE("problem: no input adds a header field") {
   answer.add("X", "a\r\nSet-Cookie: b");
   CHECK(answer.fields() == "X: aSet-Cookie: b\r\n");
 }
+
+}  // namespace http_tests

@@ -4,6 +4,8 @@
 
 #include "tests/protocols/http/core/core_fixture.hpp"
 
+namespace http_tests {
+
 using namespace bv::http;
 using namespace bv::http::test;
 
@@ -64,3 +66,5 @@ TEST_CASE("stream: a stream holds no more than its bound for a slow client") {
   while (!f.app.live->closed()) std::this_thread::yield();
   CHECK(f.server->counts().clients_cut_off == 1);
 }
+
+}  // namespace http_tests

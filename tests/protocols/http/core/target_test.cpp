@@ -2,6 +2,8 @@
 
 #include <doctest/doctest.h>
 
+namespace http_tests {
+
 using bv::http::target;
 
 TEST_CASE("target: path segments and query parameters are decoded") {
@@ -57,3 +59,5 @@ TEST_CASE("target: what is malformed is refused") {
     CHECK(outcome.error().code == "bad_target");
   }
 }
+
+}  // namespace http_tests

@@ -4,6 +4,8 @@
 #include "tests/protocols/edge/kept_watch.hpp"
 #include "tests/protocols/http/core/core_fixture.hpp"
 
+namespace http_tests {
+
 using namespace bv::http;
 using namespace bv::http::test;
 using bv::edge::test::few_descriptors;
@@ -97,3 +99,5 @@ TEST_CASE("watch: without any descriptor left a client is told 503, and does not
   CHECK(f.server->counts().accept_failures == 2);
   CHECK(f.connect().ask(get("/x")).status == 200);
 }
+
+}  // namespace http_tests

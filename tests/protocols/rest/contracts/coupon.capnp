@@ -1,5 +1,5 @@
 # A contract that the server has never heard of: whatever it does with it, it does by reflection.
-@0xb1e7c0a1d5f0f001;
+@0xb1e7c0a1d5f0f004;
 
 using Cxx = import "/capnp/c++.capnp";
 using Bv = import "/protocols/schema/bv.capnp";

@@ -1,5 +1,5 @@
 # Everybody's own: its id is the caller's.
-@0xb1e7c0a1d5f0f002;
+@0xb1e7c0a1d5f0f005;
 
 using Cxx = import "/capnp/c++.capnp";
 using Bv = import "/protocols/schema/bv.capnp";

@@ -6,6 +6,8 @@
 #include <thread>
 #include <vector>
 
+namespace rpc_tests {
+
 namespace {
 
 using namespace std::chrono_literals;
@@ -62,3 +64,5 @@ TEST_CASE("attempts: a stop ends the wait for an answer, which may still come") 
   CHECK(tries.unsure());
   late(1);
 }
+
+}  // namespace rpc_tests

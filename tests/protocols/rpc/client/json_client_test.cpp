@@ -7,6 +7,8 @@
 
 #include "tests/protocols/rpc/served_coupons.hpp"
 
+namespace rpc_tests {
+
 using namespace bv;
 using namespace bv::rpc;
 using namespace bv::rpc::test;
@@ -72,3 +74,5 @@ TEST_CASE("JSON client: what a command makes has an id, and one of the caller's 
   CHECK(node.ask("coupon/c1", "redeem", R"({"order":"o3","redemptionId":"mine"})").error().code == "id_taken");
   CHECK(node.ask("coupon/c1", "redeem", R"({"order":"o3","redemptionId":"mine~2"})").error().code == "bad_id");
 }
+
+}  // namespace rpc_tests

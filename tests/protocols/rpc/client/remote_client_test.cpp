@@ -11,6 +11,8 @@
 #include "tests/protocols/rpc/held_node.hpp"
 #include "tests/protocols/rpc/served_coupons.hpp"
 
+namespace rpc_tests {
+
 using namespace bv;
 using namespace bv::rpc;
 using namespace bv::rpc::test;
@@ -177,3 +179,5 @@ TEST_CASE("remote client: one that goes answers all that it was asked") {
   CHECK(lost == 10);
   node->answer_all();
 }
+
+}  // namespace rpc_tests

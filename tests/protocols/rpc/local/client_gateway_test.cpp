@@ -4,6 +4,8 @@
 
 #include "tests/protocols/rpc/coupon_node.hpp"
 
+namespace rpc_tests {
+
 using namespace bv;
 using namespace bv::rpc;
 using namespace bv::rpc::test;
@@ -58,3 +60,5 @@ TEST_CASE("client gateway: who has shown a token speaks for nobody else") {
   request.from.principal = "ann";
   CHECK(ask(ann, request).has_value());
 }
+
+}  // namespace rpc_tests

@@ -4,6 +4,8 @@
 
 #include "tests/protocols/rpc/coupon_node.hpp"
 
+namespace rpc_tests {
+
 using namespace bv;
 using namespace bv::rpc;
 using namespace bv::rpc::test;
@@ -83,3 +85,5 @@ TEST_CASE("local client: how the node stands is what HTTP says") {
   REQUIRE(told.has_value());
   CHECK(told->starts_with(R"({"nodes":[{"id":"n1",)"));
 }
+
+}  // namespace rpc_tests

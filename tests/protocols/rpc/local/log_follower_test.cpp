@@ -6,6 +6,8 @@
 #include "tests/protocols/rpc/coupon_node.hpp"
 #include "tests/protocols/rpc/follower_notes.hpp"
 
+namespace rpc_tests {
+
 using namespace bv;
 using namespace bv::rpc;
 using namespace bv::rpc::test;
@@ -112,3 +114,5 @@ TEST_CASE("log follower: a handle may be given back by the call itself") {
   called.get_future().wait();
   world.issue_all({"a"});
 }
+
+}  // namespace rpc_tests

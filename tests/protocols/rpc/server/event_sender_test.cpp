@@ -9,6 +9,8 @@
 #include "tests/protocols/rpc/held_node.hpp"
 #include "tests/protocols/rpc/served_coupons.hpp"
 
+namespace rpc_tests {
+
 using namespace bv;
 using namespace bv::rpc;
 using namespace bv::rpc::test;
@@ -107,3 +109,5 @@ TEST_CASE("event sender: a connection follows so many times") {
   const auto another = client->follow({}, second.handler());
   CHECK(second.ended().code == "too_many_followers");
 }
+
+}  // namespace rpc_tests

@@ -15,6 +15,8 @@
 #include "tests/protocols/rpc/raw_peer.hpp"
 #include "tests/protocols/rpc/served_coupons.hpp"
 
+namespace rpc_tests {
+
 using namespace bv;
 using namespace bv::rpc;
 using namespace bv::rpc::test;
@@ -253,3 +255,5 @@ TEST_CASE("server: a stop answers what is under way and takes nothing new") {
   stopping.join();
   served->stop();
 }
+
+}  // namespace rpc_tests

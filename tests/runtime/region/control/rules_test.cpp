@@ -52,6 +52,11 @@ struct six_nodes {
 
 }  // namespace
 
+TEST_CASE_FIXTURE(six_nodes, "region rules: a promotion's plan has the notices of the aggregate types") {
+  const std::vector<std::string_view> notices{"Tickets are held."};
+  CHECK(plan_operation({operation_kind::promote, true}, now(), notices).value().steps.at(2) == notices[0]);
+}
+
 TEST_CASE_FIXTURE(six_nodes, "region rules: a switch needs every member of the primary and most of the follower") {
   CHECK(rejection(operation_kind::switch_over).empty());
   nodes.erase("c.west");

@@ -1,5 +1,3 @@
-sim_explore_test_sources += files('search_space_test.cpp')
-
 test('sim lua_domain_test', import('python').find_installation('python3'), args: files('lua_domain_test.py'),
   env: {'BV_BINARY': bv.full_path(), 'PYTHONDONTWRITEBYTECODE': '1', 'PYTHONPATH': meson.project_source_root() / 'tests/e2e'},
   depends: bv, suite: 'sim/explore', timeout: 600)

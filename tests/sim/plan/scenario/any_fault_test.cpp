@@ -8,6 +8,8 @@
 #include "sim/plan/scenario/draw.hpp"
 #include "tests/sim/shop.hpp"
 
+namespace sim_plan_tests {
+
 using namespace bv::sim;
 using namespace std::chrono_literals;
 
@@ -67,3 +69,5 @@ TEST_CASE("any fault: of a cluster the leader is struck more often than others")
     }
   CHECK(leader * 5 > all);
 }
+
+}  // namespace sim_plan_tests

@@ -5,6 +5,8 @@
 
 #include "tests/sim/shop.hpp"
 
+namespace sim_plan_tests {
+
 using namespace bv::sim;
 
 namespace {
@@ -61,3 +63,5 @@ TEST_CASE("check of a file: a mistyped SKU is told with the one that was meant, 
       "x.toml:8:1: no `[[shelf]]` or product in this scenario has the SKU \"MUGG\"; did you mean \"MUG\"?"));
   CHECK(wrong_with(shop_with_mugs + R"({ ask = "cart/ada", command = "addItem", body = '{"sku": "MUG"}' } ])").empty());
 }
+
+}  // namespace sim_plan_tests

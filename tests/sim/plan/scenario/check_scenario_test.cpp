@@ -6,6 +6,8 @@
 #include "actors/shop/commerce/sim/shelf.hpp"
 #include "tests/sim/shop.hpp"
 
+namespace sim_plan_tests {
+
 using namespace bv::sim;
 using namespace std::chrono_literals;
 
@@ -196,3 +198,5 @@ TEST_CASE("check scenario: the phases end before timestamps overflow") {
   }
   CHECK(only_wrong(what).find("before the year 2250") != std::string::npos);
 }
+
+}  // namespace sim_plan_tests

@@ -6,6 +6,8 @@
 #include <set>
 #include "tests/sim/shop.hpp"
 
+namespace sim_plan_tests {
+
 using namespace bv::sim;
 using namespace std::chrono_literals;
 
@@ -310,3 +312,5 @@ TEST_CASE("draw: a workload makes shoppers beside the clients that are written o
   CHECK(made.clients[0].name == "ada");
   CHECK(made.clients[5].name == "u5");
 }
+
+}  // namespace sim_plan_tests

@@ -4,6 +4,8 @@
 #include <doctest/doctest.h>
 #include "tests/sim/shop.hpp"
 
+namespace sim_plan_tests {
+
 using namespace bv::sim;
 
 namespace {
@@ -146,3 +148,5 @@ TEST_CASE("scenario: only every write can be crashed at exhaustively, at moments
 TEST_CASE("scenario: shoppers need a shelf") {
   CHECK(complains("[workload]\nusers = 3\n", "x.toml:2:1: [workload] needs at least one `[[shelf]]`"));
 }
+
+}  // namespace sim_plan_tests

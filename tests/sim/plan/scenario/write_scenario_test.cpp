@@ -8,6 +8,8 @@
 #include "tests/seeds.hpp"
 #include "tests/sim/shop.hpp"
 
+namespace sim_plan_tests {
+
 using namespace bv::sim;
 using namespace std::chrono_literals;
 
@@ -190,3 +192,5 @@ TEST_CASE("write: texts with anything in them come back") {
     CHECK(read_again(write_scenario(what), 1).invariants == what.invariants);
   }
 }
+
+}  // namespace sim_plan_tests

@@ -14,6 +14,8 @@
 #include "sim/plan/scenario/write_scenario.hpp"
 #include "tests/sim/run/purchase.hpp"
 
+namespace sim_run_tests {
+
 using namespace bv;
 using namespace bv::sim;
 using namespace bv::sim::testing;
@@ -224,3 +226,5 @@ TEST_CASE("fault policy: a fault that no scenario could have is an error") {
   REQUIRE_FALSE(outcome.has_value());
   CHECK(outcome.error().code == "plan_node");
 }
+
+}  // namespace sim_run_tests

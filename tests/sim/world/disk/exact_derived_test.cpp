@@ -6,6 +6,8 @@
 
 #include "storage/memory_store.hpp"
 
+namespace sim_world_tests {
+
 using namespace bv;
 using storage::log_index;
 using storage::shard_id;
@@ -101,3 +103,5 @@ TEST_CASE("exact derived: everything else is as the store behind has it") {
   CHECK(world.behind->flushes == 1);
   CHECK(world.exact->durable_through(shard) == world.store.derived->durable_through(shard));
 }
+
+}  // namespace sim_world_tests

@@ -11,6 +11,8 @@
 #include "tests/sim/world/disks.hpp"
 #include "tests/storage/batches.hpp"
 
+namespace sim_world_tests {
+
 using namespace bv;
 using namespace bv::sim;
 using namespace bv::sim::testing;
@@ -201,3 +203,5 @@ TEST_CASE("paced journal: retention reaches the journal behind") {
   REQUIRE(world.journal.drop_prefix(first_shard, log_index{storage::segment_batches}).has_value());
   CHECK(world.journal.bounds(first_shard).first == log_index{storage::segment_batches + 1});
 }
+
+}  // namespace sim_world_tests

@@ -5,6 +5,8 @@
 #include "actors/shop/commerce/contracts/cart.hpp"
 #include "base/schema/ordinal.hpp"
 
+namespace chaos_tests {
+
 using namespace bv;
 using namespace bv::chaos;
 
@@ -96,3 +98,5 @@ TEST_CASE("chaos requests: an answer that makes no sense decides nothing") {
   }
   CHECK(!hear(add_mug(), 404, "", "<html>").outcome);
 }
+
+}  // namespace chaos_tests

@@ -6,6 +6,8 @@
 #include <array>
 #include <functional>
 
+namespace admin_tests {
+
 using namespace bv::tools;
 
 namespace {
@@ -59,3 +61,5 @@ TEST_CASE("progress: what is counted is told when the count changes") {
   });
   CHECK(text == "shards settled: 12 of 16\nshards settled: 16 of 16\n");
 }
+
+}  // namespace admin_tests

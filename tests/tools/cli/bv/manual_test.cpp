@@ -10,6 +10,8 @@
 #include "tools/cli/bv/manual/man_page.hpp"
 #include "tools/cli/bv/manual/shell_completion.hpp"
 
+namespace bv_manual_tests {
+
 using namespace bv::tools;
 
 namespace {
@@ -130,3 +132,5 @@ TEST_CASE("man pages: one for the program and for each command, without a compla
   CHECK(shown.find("it's") != shown.npos);
   CHECK(shown.find(".As JSON: \\fBno\\fR request") != shown.npos);
 }
+
+}  // namespace bv_manual_tests

@@ -1,2 +1,2 @@
-bv_manual_test = executable('bv_manual_test', ['manual_test.cpp', 'service_report_test.cpp', 'wrong_command_test.cpp'], dependencies: [test_dep, cli_dep])
-test('bv_manual', bv_manual_test, suite: 'tools')
+unit_tests += {'bv_manual': {'program': 'tools', 'suite': 'tools',
+  'sources': files('manual_test.cpp', 'service_report_test.cpp', 'wrong_command_test.cpp')}}

@@ -4,6 +4,8 @@
 
 #include <CLI/CLI.hpp>
 
+namespace bv_manual_tests {
+
 using bv::tools::wrong_command;
 
 namespace {
@@ -53,3 +55,5 @@ TEST_CASE("wrong command: other mistakes are none") {
   CHECK(said_of("admin nodes").empty());
   CHECK(said_of("node").empty());
 }
+
+}  // namespace bv_manual_tests

@@ -10,6 +10,8 @@
 #include "tools/cli/client/events_command.hpp"
 #include "tools/cli/client/saga_commands.hpp"
 
+namespace client_tests {
+
 using namespace bv;
 using namespace bv::tools;
 
@@ -204,3 +206,5 @@ TEST_CASE("bv deadletters: redrive and discard are commands to each saga; a refu
   CHECK(with.remarks == "saga_not_parked: it runs (b)\n");
   CHECK(with.told->commands.size() == 4);
 }
+
+}  // namespace client_tests

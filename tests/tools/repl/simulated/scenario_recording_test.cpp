@@ -6,6 +6,8 @@
 #include "actors/shop/commerce/contracts/cart.hpp"
 #include "actors/shop/commerce/contracts/order.hpp"
 
+namespace repl_simulated_tests {
+
 using namespace bv;
 using namespace bv::repl;
 using namespace std::chrono_literals;
@@ -69,3 +71,5 @@ TEST_CASE("scenario recording: whoever looked until he saw something waits for t
   CHECK(look.values == std::vector<std::string>{"paid"});
   CHECK(look.required);
 }
+
+}  // namespace repl_simulated_tests

@@ -11,6 +11,8 @@
 #include "sim/plan/scenario/scenario.hpp"
 #include "tests/sim/shop.hpp"
 
+namespace repl_simulated_tests {
+
 using namespace bv;
 using namespace bv::repl;
 
@@ -146,3 +148,5 @@ TEST_CASE("simulated world: what is no fault is refused as in a scenario's file,
   CHECK(on.run("return sim.nodes()[1].serving") == "true");
   CHECK(on.run("sim.run_until(function() return false end, 1)").starts_with("run_timeout: "));
 }
+
+}  // namespace repl_simulated_tests

@@ -4,6 +4,8 @@
 
 #include <string>
 
+namespace repl_terminal_tests {
+
 using bv::repl::coloured;
 
 TEST_CASE("colouring: texts, numbers and keywords stand out, and no character is lost") {
@@ -16,3 +18,5 @@ TEST_CASE("colouring: a text that is open is marked, also if it began lines ago"
   const std::string chunk = "x = [[a\nb";
   CHECK(coloured(chunk, chunk.size() - 1) == "\033[31mb\033[0m");
 }
+
+}  // namespace repl_terminal_tests

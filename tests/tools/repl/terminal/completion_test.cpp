@@ -10,6 +10,8 @@
 #include "tests/tools/repl/terminal/contracts.hpp"
 #include "tools/repl/terminal/lua_meaning.hpp"
 
+namespace repl_terminal_tests {
+
 using namespace bv::repl;
 
 namespace {
@@ -166,3 +168,5 @@ TEST_CASE("completion: answers well within 50 ms with 200 aggregate types") {
     CHECK(ms < 50);
   }
 }
+
+}  // namespace repl_terminal_tests

@@ -12,6 +12,8 @@
 
 #include "tests/tools/repl/terminal/fake_node.hpp"
 
+namespace repl_terminal_tests {
+
 using namespace bv;
 using namespace bv::repl;
 
@@ -38,7 +40,7 @@ struct written_lines final : line_source {
 
 struct talk {
   written_lines typist;
-  std::shared_ptr<test::fake_node::told> node = std::make_shared<test::fake_node::told>();
+  std::shared_ptr<repl::test::fake_node::told> node = std::make_shared<repl::test::fake_node::told>();
   std::string screen;
   std::vector<std::string> addresses;
   std::function<void(std::string_view)> tell;
@@ -56,7 +58,7 @@ struct talk {
              return failure(error_kind::unavailable, "node_unreachable", "nobody listens at nowhere:1");
            addresses.push_back(address);
            tell = std::move(to_tell);
-           return std::make_unique<test::fake_node>(node);
+           return std::make_unique<repl::test::fake_node>(node);
          },
          .write = [this](std::string_view text) { screen += text; },
          .how_to_show = [] { return display{.width = 100}; },
@@ -187,10 +189,12 @@ TEST_CASE("conversation: a recorded session runs again as a script, with its val
                       "print(x, 5)\n");
 
   std::string said;
-  test::fake_node node(with.node);
+  repl::test::fake_node node(with.node);
   session again(node, {.print = [&](const std::vector<boost::json::value>& values) { said += printed(values, {}); }});
   const auto ran = again.evaluate(script, "@" + path);
   CAPTURE((ran ? "" : describe(ran.error())));
   CHECK(ran);
   CHECK(said == "21\n20\t5\n");
 }
+
+}  // namespace repl_terminal_tests

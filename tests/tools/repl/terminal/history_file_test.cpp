@@ -7,6 +7,8 @@
 #include <filesystem>
 #include <fstream>
 
+namespace repl_terminal_tests {
+
 using namespace bv::repl;
 
 namespace {
@@ -62,3 +64,5 @@ TEST_CASE("history: it belongs into the user's state folder") {
   CHECK(history_path("relative", "/home/a") == "/home/a/.local/state/bv/history");
   CHECK(history_path(nullptr, nullptr).empty());
 }
+
+}  // namespace repl_terminal_tests

@@ -2,6 +2,8 @@
 
 #include <doctest/doctest.h>
 
+namespace node_tests {
+
 using namespace bv;
 using namespace bv::tools;
 using namespace std::chrono_literals;
@@ -78,3 +80,5 @@ TEST_CASE("caretaker: a disk that is soon full again is tried less and less ofte
 }
 
 TEST_CASE("caretaker: what is no folder has no room") { CHECK_FALSE(has_room_for_a_node("/nowhere/at/all")); }
+
+}  // namespace node_tests

@@ -6,6 +6,8 @@
 #include "tests/protocols/edge/empty_log.hpp"
 #include "tests/tools/server/node/kept_log.hpp"
 
+namespace node_tests {
+
 using namespace bv;
 using namespace bv::tools;
 
@@ -62,3 +64,5 @@ TEST_CASE("spoken protocols: the first serves last and goes first, for others li
                       "port goes", "guest goes"});
   CHECK(log.text().find("off: is made by=\"a test\"") != std::string::npos);
 }
+
+}  // namespace node_tests

@@ -9,6 +9,8 @@
 #include <fstream>
 #include <sstream>
 
+namespace processes_tests {
+
 using namespace bv::processes;
 using namespace std::chrono_literals;
 
@@ -79,3 +81,5 @@ TEST_CASE("processes: a log file is added to, in the folder that was named") {
   CHECK(text.str() == folder.string() + "\n" + folder.string() + "\n");
   std::filesystem::remove_all(folder);
 }
+
+}  // namespace processes_tests

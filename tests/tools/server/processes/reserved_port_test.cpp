@@ -8,6 +8,8 @@
 
 #include "protocols/edge/listening_socket.hpp"
 
+namespace processes_tests {
+
 using namespace bv;
 using processes::reserved_port;
 
@@ -29,3 +31,5 @@ TEST_CASE("reserved port: a program listens there again and again, and nobody el
     CHECK_FALSE(numbers.contains(any->port()));
   }
 }
+
+}  // namespace processes_tests

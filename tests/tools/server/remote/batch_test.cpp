@@ -8,6 +8,8 @@
 #include "tests/roots.hpp"
 #include "tools/server/remote/contract_file.hpp"
 
+namespace remote_tests {
+
 using namespace bv;
 using namespace bv::remote;
 
@@ -200,3 +202,5 @@ TEST_CASE("batch: whatever is made of a good answer, what gets through can be re
   CHECK(taken > 500);
   CHECK(refused > 500);
 }
+
+}  // namespace remote_tests

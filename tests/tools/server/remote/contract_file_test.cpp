@@ -9,6 +9,8 @@
 #include "base/schema/json/json.hpp"
 #include "tools/server/remote/handlers_contract.hpp"
 
+namespace remote_tests {
+
 using namespace bv;
 
 namespace {
@@ -82,3 +84,5 @@ TEST_CASE("handler's contract: a state may stay as it began, and a sealed text i
   CHECK(schema::to_message(*seen.state, R"({"mail":"sealed"})"));
   CHECK_FALSE(schema::to_message(*seen.state, R"({"name":"too long"})"));
 }
+
+}  // namespace remote_tests

@@ -1,6 +1,5 @@
-remote_test = executable('remote_test', 'batch_test.cpp', 'contract_file_test.cpp', 'manifest_test.cpp',
-  dependencies: [test_dep, server_dep])
-test('remote', remote_test, suite: 'tools')
+unit_tests += {'remote': {'program': 'tools', 'suite': 'tools',
+  'sources': files('batch_test.cpp', 'contract_file_test.cpp', 'manifest_test.cpp')}}
 
 # With real processes. The example in TypeScript needs its compiler.
 remote_modules = custom_target('remote_modules', kwargs: npm_modules, input: ['../../../../protocols/web/package.json', '../../../../protocols/web/package-lock.json'])

@@ -13,6 +13,8 @@
 #include "actors/shop/commerce/contracts/product.hpp"
 #include "tests/sagas/hand_run_node.hpp"
 
+namespace commerce_sagas_tests {
+
 using namespace bv;
 using namespace std::chrono_literals;
 
@@ -97,3 +99,5 @@ TEST_CASE("shop: a lone checkout takes three sequential fsyncs, and each call to
   here.holds_writes = false;
   CHECK(here.look<order::contract>("o1").status == order::status::paid);
 }
+
+}  // namespace commerce_sagas_tests

@@ -6,6 +6,8 @@
 #include <string>
 #include <vector>
 
+namespace http_tests {
+
 using namespace bv::http;
 
 namespace {
@@ -61,3 +63,5 @@ TEST_CASE("chunk reader: a size that no number holds is malformed, one beyond th
   CHECK(outcome_of("ffffffffffffffff\r\n") == chunk_reader::step::too_large);
   CHECK(outcome_of("10000000000000000\r\n") == chunk_reader::step::malformed);
 }
+
+}  // namespace http_tests

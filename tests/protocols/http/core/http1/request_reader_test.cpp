@@ -10,6 +10,8 @@
 
 #include "tests/protocols/cuts.hpp"
 
+namespace http_tests {
+
 using namespace bv::http;
 using step = request_reader::step;
 
@@ -266,3 +268,5 @@ TEST_CASE("request reader: keep-alive is as the version and the field say") {
   CHECK_FALSE(alive("GET / HTTP/1.0\r\n\r\n"));
   CHECK(alive("GET / HTTP/1.0\r\nConnection: keep-alive\r\n\r\n"));
 }
+
+}  // namespace http_tests

@@ -5,6 +5,8 @@
 #include "base/schema/evolution/compatibility.hpp"
 #include "tests/tools/server/lua/defined/coupon.hpp"
 
+namespace repl_defined_tests {
+
 using namespace bv;
 using namespace bv::repl;
 using namespace bv::test;
@@ -135,3 +137,5 @@ TEST_CASE("lua aggregate: numbers that follow from the text are those of the ver
   CHECK(
       later(two, opened + R"(, "sold": {"since": 2})").starts_with("the `since` of a command or an event has changed"));
 }
+
+}  // namespace repl_defined_tests

@@ -10,6 +10,8 @@
 #include "tools/server/lua/defined/declaration.hpp"
 #include "tools/server/lua/defined/exported.hpp"
 
+namespace repl_defined_tests {
+
 using namespace bv;
 using namespace bv::repl;
 using namespace bv::test;
@@ -88,3 +90,5 @@ TEST_CASE("lua definitions: an exported contract has nothing that the contract c
   REQUIRE(all.take(coupon));
   CHECK(export_aggregate(*all.find("giftCard"), "cinema").error().code == "not_exportable");
 }
+
+}  // namespace repl_defined_tests

@@ -10,6 +10,8 @@
 #include "tests/tools/server/lua/defined/coupon.hpp"
 #include "tools/server/lua/defined/declaration.hpp"
 
+namespace repl_defined_tests {
+
 using namespace bv;
 using namespace bv::repl;
 using namespace bv::test;
@@ -165,3 +167,5 @@ TEST_CASE("lua aggregate: its probes are declared when it is loaded, and reporte
   CHECK(heard.names == "lua: always;lua: ten;lua: computed;");
   CHECK_FALSE(coupon_of_rules(deciding("sometimes(true)")).ask("issue", R"({"percent": 10, "uses": 1})").empty());
 }
+
+}  // namespace repl_defined_tests

@@ -3,6 +3,8 @@
 
 #include "tests/tools/server/lua/defined/scripted_node.hpp"
 
+namespace repl_defined_tests {
+
 using namespace bv;
 using namespace bv::test;
 using namespace std::chrono_literals;
@@ -187,3 +189,5 @@ TEST_CASE("lua files: reading a global of the file is an error, except when stor
   CHECK_HAS(node.ask("a/x", R"({"go": {}})"), "rules.lua:4: attempt to read a nil value (global 'STEP')");
   CHECK_HAS(node.ask("a/y", R"({"go": {}})"), "found a boolean value");
 }
+
+}  // namespace repl_defined_tests

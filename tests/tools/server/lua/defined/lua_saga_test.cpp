@@ -2,6 +2,8 @@
 
 #include "tests/tools/server/lua/defined/scripted_node.hpp"
 
+namespace repl_defined_tests {
+
 using namespace bv;
 using namespace bv::test;
 using namespace std::chrono_literals;
@@ -142,3 +144,5 @@ TEST_CASE("lua sagas: a wrong declaration is told with its place") {
             "cannot have `undo` (steps[2].undo)");
   CHECK_HAS(fault(relay(first_step) + relay(first_step)), "is defined already");
 }
+
+}  // namespace repl_defined_tests

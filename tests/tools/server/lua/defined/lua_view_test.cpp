@@ -6,6 +6,8 @@
 #include "runtime/handler_fault.hpp"
 #include "tests/tools/server/lua/defined/scripted_node.hpp"
 
+namespace repl_defined_tests {
+
 using namespace bv;
 using namespace bv::test;
 
@@ -177,3 +179,5 @@ TEST_CASE("lua views: the revision changes with the windows") {
   };
   CHECK(revision("pane = 60, keep = 3600") != revision("pane = 60, keep = 7200"));
 }
+
+}  // namespace repl_defined_tests

@@ -1,3 +1,3 @@
-repl_session_test = executable('repl_session_test', 'pretend_node.cpp', 'sandbox/patterns_test.cpp', 'sandbox/sandbox_test.cpp', 'session_test.cpp', 'values_test.cpp', 'values/helpers_test.cpp',
-  dependencies: [test_dep, lua_host_dep, app_domains_dep, lua_dep])
-test('repl_session', repl_session_test, suite: 'tools')
+unit_tests += {'repl_session': {'program': 'tools', 'suite': 'tools',
+  'sources': files('sandbox/patterns_test.cpp'),
+  'with_shop': files('pretend_node.cpp', 'sandbox/sandbox_test.cpp', 'session_test.cpp', 'values_test.cpp', 'values/helpers_test.cpp')}}

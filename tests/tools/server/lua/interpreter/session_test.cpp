@@ -2,6 +2,8 @@
 
 #include "tests/tools/server/lua/interpreter/scripts.hpp"
 
+namespace repl_session_tests {
+
 using namespace bv;
 using namespace bv::test;
 
@@ -275,3 +277,5 @@ TEST_CASE("repl: a node that takes no aggregates says so") {
   scripts on;
   CHECK(on.code(R"(aggregate("c", {}))") == "not_allowed");
 }
+
+}  // namespace repl_session_tests

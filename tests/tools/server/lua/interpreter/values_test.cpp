@@ -1,5 +1,7 @@
 #include "tests/tools/server/lua/interpreter/scripts.hpp"
 
+namespace repl_session_tests {
+
 using namespace bv;
 using namespace bv::test;
 
@@ -39,3 +41,5 @@ TEST_CASE("repl: moments and spans of time reckon with each other") {
   CHECK(on.code("at 'tomorrow'") == "bad_timestamp");
   CHECK(on.code("at '2026-12-17T10:00:00Z' + 5") == "wrong_type");
 }
+
+}  // namespace repl_session_tests

@@ -8,6 +8,8 @@
 
 #include "tools/server/node/cluster/cluster_progress.hpp"
 
+namespace node_tests {
+
 using namespace bv;
 using namespace bv::tools;
 using namespace std::chrono_literals;
@@ -103,3 +105,5 @@ TEST_CASE("cluster progress: a follower that gets on counts, one that falls furt
   seen.members = std::make_shared<const runtime::membership::view>(std::move(changed));
   CHECK_FALSE(moves.stuck(seen, now));
 }
+
+}  // namespace node_tests

@@ -9,6 +9,8 @@
 #include "tools/server/node/config/config.hpp"
 #include "tools/server/program/whole_program.hpp"
 
+namespace node_tests {
+
 using namespace bv;
 using namespace bv::tools;
 
@@ -79,3 +81,5 @@ TEST_CASE("config files: a certificate of another node, and a key of the data fo
   CHECK(problems[0].code == "certificate_name_mismatch");
   CHECK(problems[1].code == "key_file_unusable");
 }
+
+}  // namespace node_tests

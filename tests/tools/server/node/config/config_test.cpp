@@ -17,8 +17,7 @@
 #include "tools/server/node/config/settings.hpp"
 #include "tools/server/program/whole_program.hpp"
 
-using namespace bv::tools;
-
+namespace bv::tools::config_tests {
 namespace {
 
 /// The one problem of a config that has exactly one.
@@ -41,8 +40,6 @@ const bv::rpc::settings& rpc_of(const node_config& config) { return config.of<bv
 bool mentions(const bv::error& problem, std::string_view words) {
   return problem.message.find(words) != std::string::npos;
 }
-
-}  // namespace
 
 TEST_CASE("config: an empty file is the defaults") {
   const auto config = config_of("");
@@ -398,3 +395,6 @@ TEST_CASE("config: the reference describes every setting") {
     }
   }
 }
+
+}  // namespace
+}  // namespace bv::tools::config_tests

@@ -5,6 +5,8 @@
 #include "tools/server/node/config/config.hpp"
 #include "tools/server/program/whole_program.hpp"
 
+namespace node_tests {
+
 using namespace bv::tools;
 
 namespace {
@@ -46,3 +48,5 @@ TEST_CASE("config: a region needs its number, deployment, first role, nodes and 
   CHECK(region_problem_of("[node]\nid = \"" + std::string(60, 'a') + "\"\n", valid).find("at most 63") !=
         std::string::npos);
 }
+
+}  // namespace node_tests

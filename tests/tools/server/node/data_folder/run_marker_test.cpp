@@ -6,6 +6,8 @@
 #include "tests/storage/worlds.hpp"
 #include "tests/tools/server/node/kept_log.hpp"
 
+namespace node_tests {
+
 using namespace bv::tools;
 namespace fs = std::filesystem;
 
@@ -62,3 +64,5 @@ TEST_CASE("run marker: a new folder with other people's files is worth a warning
   fs::create_directory(folder.path + "/log");  // as the store does
   CHECK(beginning(folder.path).empty());
 }
+
+}  // namespace node_tests

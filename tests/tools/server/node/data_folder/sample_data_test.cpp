@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <deque>
 
+namespace node_tests {
+
 using namespace bv;
 using namespace bv::tools;
 
@@ -78,3 +80,5 @@ TEST_CASE("sample data: nothing to send is done at once") {
   send_sample_data(gateway, at_once, {}, [&](const sample_outcome&) { done = true; });
   CHECK(done);
 }
+
+}  // namespace node_tests

@@ -18,6 +18,8 @@
 #include "tools/server/node/running_node.hpp"
 #include "tools/server/processes/reserved_port.hpp"
 
+namespace node_tests {
+
 using namespace bv;
 
 namespace {
@@ -245,3 +247,5 @@ TEST_CASE("built-in domains: only the end-of-day job starts from JSON, so an ope
     }
   CHECK(count > 0);
 }
+
+}  // namespace node_tests

@@ -8,6 +8,8 @@
 #include "storage/backup/verify.hpp"
 #include "tests/storage/rocks/damage.hpp"
 
+namespace node_tests {
+
 using namespace bv;
 using namespace bv::tools;
 namespace json = boost::json;
@@ -203,3 +205,5 @@ TEST_CASE("backup operation: on a follower it ends at the applied cut, before st
   CHECK(manifest->is_consistent_cut());
   CHECK(manifest->shards[storage::node::shard.value].last == storage::log_index{6});
 }
+
+}  // namespace node_tests

@@ -10,6 +10,8 @@
 #include "tools/server/node/config/settings.hpp"
 #include "tools/server/program/whole_program.hpp"
 
+namespace node_tests {
+
 using namespace bv;
 using namespace bv::tools;
 namespace json = boost::json;
@@ -130,3 +132,5 @@ TEST_CASE("reload: every live setting is taken up, and no other") {
     }
   }
 }
+
+}  // namespace node_tests

@@ -9,6 +9,8 @@
 #include "storage/backup/files.hpp"
 #include "tests/storage/worlds.hpp"
 
+namespace node_tests {
+
 namespace {
 
 struct region_folder_fixture {
@@ -79,3 +81,5 @@ TEST_CASE("region folder: a log is set aside once") {
   REQUIRE(folder->set_log_aside("log-1"));
   CHECK(f.has("log/CURRENT"));
 }
+
+}  // namespace node_tests

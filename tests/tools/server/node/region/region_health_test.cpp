@@ -4,6 +4,8 @@
 
 #include "tools/server/node/telemetry/metrics_page.hpp"
 
+namespace node_tests {
+
 TEST_CASE("region health: a follower without a primary serves, and a fenced or diverged node does not") {
   namespace region = bv::runtime::region;
   region::status status;
@@ -42,3 +44,5 @@ TEST_CASE("region health: metrics count the other nodes that are heard from") {
     CHECK(text.find(line) != std::string::npos);
   }
 }
+
+}  // namespace node_tests

@@ -14,6 +14,8 @@
 #include "tools/server/node/telemetry/process_meter.hpp"
 #include "tools/server/program/whole_program.hpp"
 
+namespace node_tests {
+
 using namespace bv;
 using namespace bv::tools;
 
@@ -141,3 +143,5 @@ TEST_CASE("process meter: tells what this process takes") {
   CHECK(age >= std::chrono::seconds{-1});
   CHECK(age < std::chrono::hours{1});
 }
+
+}  // namespace node_tests

@@ -2,6 +2,8 @@
 
 #include <doctest/doctest.h>
 
+namespace node_tests {
+
 TEST_CASE("commit meter: sums since the opening become one observation for each commit") {
   const bv::runtime::system_clock time;
   bv::runtime::flight_recorder flight(time);
@@ -19,3 +21,5 @@ TEST_CASE("commit meter: sums since the opening become one observation for each 
   REQUIRE(kept.size() == 2);
   CHECK(kept[0].took + kept[1].took == std::chrono::microseconds{3500});
 }
+
+}  // namespace node_tests

@@ -8,6 +8,8 @@
 #include <thread>
 #include <vector>
 
+namespace node_tests {
+
 using namespace bv::tools;
 
 namespace {
@@ -116,3 +118,5 @@ TEST_CASE("logging: level and format can be changed") {
   REQUIRE(lines.size() == 1);
   CHECK(lines.front().find(R"("message":"this one")") != std::string::npos);
 }
+
+}  // namespace node_tests

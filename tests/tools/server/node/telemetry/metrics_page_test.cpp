@@ -2,6 +2,8 @@
 
 #include <doctest/doctest.h>
 
+namespace node_tests {
+
 using bv::tools::metrics_page;
 
 namespace {
@@ -75,3 +77,5 @@ TEST_CASE("metrics: only OpenMetrics shows exemplars, each at its bucket") {
   CHECK(has_line(text, R"(bv_command_seconds_bucket{le="8e-06"} 1)"));
   CHECK(has_line(page.text(), R"(bv_command_seconds_bucket{le="4e-06"} 1)"));
 }
+
+}  // namespace node_tests

@@ -4,6 +4,8 @@
 
 #include "base/version.hpp"
 
+namespace node_tests {
+
 using namespace bv;
 using namespace bv::tools;
 
@@ -132,3 +134,5 @@ TEST_CASE("metrics: what takes time to find out is left out until it is known") 
   CHECK(node.says("bv_oldest_event_timestamp_seconds 1790000000.5"));
   CHECK(node.says("bv_certificate_end_timestamp_seconds{certificate=\"rpc\"} 1790000000"));
 }
+
+}  // namespace node_tests

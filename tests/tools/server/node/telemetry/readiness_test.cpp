@@ -2,6 +2,8 @@
 
 #include <doctest/doctest.h>
 
+namespace node_tests {
+
 using namespace bv;
 using namespace bv::tools;
 
@@ -140,3 +142,5 @@ TEST_CASE("readiness: a node of a cluster is not ready before it has, in its rea
   node.view->told.events_behind = 10;
   CHECK(node.ready->check());
 }
+
+}  // namespace node_tests

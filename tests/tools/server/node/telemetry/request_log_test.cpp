@@ -4,6 +4,8 @@
 
 #include "tests/tools/server/node/kept_log.hpp"
 
+namespace node_tests {
+
 using namespace bv::tools;
 using namespace std::chrono_literals;
 
@@ -76,3 +78,5 @@ TEST_CASE("request log: a line has the request's trace ID") {
   request_log(kept.log(), "http", test_clock).answered(request);
   CHECK(kept.text().ends_with(" trace_id=4bf92f3577b34da6a3ce929d0e0e4736 correlation_id=c-17\n"));
 }
+
+}  // namespace node_tests

@@ -6,6 +6,8 @@
 #include "sagas/engine/http/http_call.hpp"
 #include "tests/tools/server/lua/defined/sagas/driven_run.hpp"
 
+namespace repl_defined_tests {
+
 using namespace bv;
 using namespace bv::test;
 using namespace std::chrono_literals;
@@ -345,3 +347,5 @@ TEST_CASE("lua aggregates: an upcaster converts a replaced event, and an event d
   CHECK_HAS(fault_of_script(purse("points_earned = {to = 'paid', convert = function() end}")),
             "`events` has no `paid`");
 }
+
+}  // namespace repl_defined_tests

@@ -10,6 +10,8 @@
 #include "tools/server/lua/interpreter/sandbox/machine.hpp"
 #include "tools/server/lua/interpreter/sandbox/strings.hpp"
 
+namespace repl_session_tests {
+
 using namespace bv;
 using namespace bv::repl;
 
@@ -30,7 +32,7 @@ std::string evaluated(lua_State* in, const std::string& chunk) {
   return all;
 }
 
-std::string quoted(const std::string& text) {
+std::string lua_literal(const std::string& text) {
   std::string made = "\"";
   for (const char c : text) made.append(c == '\\' || c == '"' ? "\\" : "").append(1, c);
   return made + "\"";
@@ -60,7 +62,7 @@ TEST_CASE("patterns: they find what Lua's own functions find") {
           "string.gsub(S, P, '%1', 2)", "string.gsub(S, P, {a = 'A', b = false})",
           "(function() local t = {} for x, y in string.gmatch(S, P) do t[#t + 1] = tostring(x) .. tostring(y) end "
           "return table.concat(t, ',') end)()"}) {
-      const auto chunk = "local S, P = " + quoted(subject) + ", " + quoted(what) + " return " + call;
+      const auto chunk = "local S, P = " + lua_literal(subject) + ", " + lua_literal(what) + " return " + call;
       const auto expected = evaluated(theirs.get(), chunk);
       // Lua sees what is wrong only when it gets there; we always do.
       const auto found = evaluated(ours.state(), chunk);
@@ -98,3 +100,5 @@ TEST_CASE("patterns: a search that would take for ever ends") {
   CHECK(found.error().code == "too_slow");
   CHECK(budget.steps == 0);
 }
+
+}  // namespace repl_session_tests

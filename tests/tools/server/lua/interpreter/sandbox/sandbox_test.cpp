@@ -3,6 +3,8 @@
 
 #include "tests/tools/server/lua/interpreter/scripts.hpp"
 
+namespace repl_session_tests {
+
 using namespace bv;
 using namespace bv::test;
 
@@ -179,3 +181,5 @@ TEST_CASE("repl: interrupt ends a loop, a wait, and what a script catches") {
   }
   CHECK(on.run("cart('a').version") == "0");
 }
+
+}  // namespace repl_session_tests

@@ -2,6 +2,8 @@
 
 #include "tests/tools/server/lua/interpreter/scripts.hpp"
 
+namespace repl_session_tests {
+
 using namespace bv;
 using namespace bv::test;
 
@@ -79,3 +81,5 @@ TEST_CASE("lua helpers: a script's own name takes precedence") {
   CHECK(session.run("json + schedules") == "3");
   CHECK(session.run("help(start_saga)").find("start_saga(name, id") != std::string::npos);
 }
+
+}  // namespace repl_session_tests

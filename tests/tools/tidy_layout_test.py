@@ -87,7 +87,7 @@ class tidy_layout_test(small_tree):
             self.header(f"actors/shop/{domain}/sagas/run.hpp", f'"actors/shop/{other}/state.hpp"')
         self.assert_found("actors/shop/closing/sagas/run.hpp:2", "cycles", "domains/commerce")
 
-    def test_a_domain_includes_simulation_code_only_in_its_sim_folder(self):
+    def test_a_domain_includes_simulation_code_only_in_its_sim_folder(self) -> None:
         self.write("actors/meson.build", "configure_file(output: domain + '_simulation.hpp')\n")
         self.header("sim/plan/plan.hpp")
         self.header("include/bitvelocity/simulation/playbook.hpp")
@@ -174,17 +174,17 @@ class tidy_layout_test(small_tree):
         self.write(".clang-format", "BasedOnStyle: LLVM\n")
         self.assert_found("base/b.hpp:2", "form")
 
-    def test_a_protocol_does_not_include_the_simulator(self):
+    def test_a_protocol_does_not_include_the_simulator(self) -> None:
         self.header("sim/plan/plan.hpp")
         self.header("protocols/http/server.hpp", '"sim/plan/plan.hpp"')
         self.assert_found("protocols/http/server.hpp:2", "layers", "without the simulator")
 
-    def test_a_protocol_does_not_include_the_contract_of_a_business_domain(self):
+    def test_a_protocol_does_not_include_the_contract_of_a_business_domain(self) -> None:
         self.header("actors/shop/commerce/contracts/cart.hpp")
         self.header("protocols/http/server.hpp", '"actors/shop/commerce/contracts/cart.hpp"')
         self.assert_found("protocols/http/server.hpp:2", "domains", "commerce")
 
-    def test_an_installed_header_includes_only_installed_headers(self):
+    def test_an_installed_header_includes_only_installed_headers(self) -> None:
         self.header("base/bytes.hpp")
         self.header("base/time.hpp", '"base/bytes.hpp"')
         self.write("include/bitvelocity/meson.build", "inner = {\n  'base': ['bytes.hpp', 'time.hpp'],\n}\n")
@@ -192,7 +192,7 @@ class tidy_layout_test(small_tree):
         self.write("include/bitvelocity/meson.build", "inner = {\n  'base': ['time.hpp'],\n}\n")
         self.assert_found("base/time.hpp:2", "installed", "base/bytes.hpp")
 
-    def test_a_node_test_that_no_build_file_names_is_reported(self):
+    def test_a_node_test_that_no_build_file_names_is_reported(self) -> None:
         self.write("tests/web/meson.build", "foreach name : ['shop']\n  test(name, files(name + '_test.ts'))\nendforeach\n")
         self.write("tests/web/shop_test.ts", "export {};\n")
         self.assert_clean()

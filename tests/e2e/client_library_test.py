@@ -46,7 +46,7 @@ class client_library_test(unittest.TestCase):
 
     def test_the_example_builds_elsewhere_and_fills_a_cart(self) -> None:
         place, environment = install(self.folder)
-        source = ROOT / "protocols/rpc/example/cart.cpp"
+        source = ROOT / "docs/examples/clients/cart.cpp"
         elsewhere = self.folder / "elsewhere"
         elsewhere.mkdir()
         # Programs of the first release include this header by its place of then.

@@ -178,6 +178,7 @@ result<void> deployments::announce(const cursor_teller& send) const {
     BV_ASSIGN(const auto gaps, gaps_of(*this, *handler, {}));
     for (std::size_t number = 1; number <= gaps.size(); ++number)
       names.insert(names.end(), {gap_cursor("removed", number, *handler), gap_cursor("returned", number, *handler)});
+    if (handler->optional_types()) names.push_back(optional_cursor(*handler));
     names.insert(names.end(), {time_cursor(*handler), handler->name()});
   }
   if (tracked != 0) names.push_back(tracked_cursor());

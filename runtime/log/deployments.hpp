@@ -15,6 +15,11 @@
 //   deployed/starts, deployed/start/N                   how often and when this node started; not exchanged
 //   deployed/seen/NAME                                  this node's last start with NAME; not exchanged
 //
+// A subscription that runs without its optional types moves its cursor past their events. So from the first such run
+// on, those types have a second cursor, which moves only while the subscription has them.
+//
+//   optional/NAME   1 + the offset through which their events are handled; 0 if the subscription's cursor applies
+//
 // Whenever the stored data leaves a doubt, the subscription counts as old and skips nothing.
 #pragma once
 
@@ -32,6 +37,8 @@
 namespace bv::runtime {
 
 inline constexpr std::string_view deployment_cursor_prefix = "deployed/";
+
+inline std::string optional_cursor(const event_handler& handler) { return "optional/" + handler.name(); }
 
 /// Sends a cursor to other nodes, which take over where a subscription stops.
 using cursor_teller = std::function<void(storage::shard_id, const std::string& subscription, storage::event_offset)>;
@@ -57,9 +64,10 @@ struct deployments {
   event_log& log;
   const std::vector<std::shared_ptr<event_handler>>& handlers;
   const note_handler& notes;
-  timestamp started_at;        ///< of this process
-  cursor_teller broadcast;     ///< empty on a single node
-  bool joins_cluster = false;  ///< an empty log then does not mean that there is no history
+  timestamp started_at;              ///< of this process
+  cursor_teller broadcast;           ///< empty on a single node
+  bool joins_cluster = false;        ///< an empty log then does not mean that there is no history
+  bool handlers_can_change = false;  ///< see node_options
 
   /// Records the subscriptions that have no time yet. Call it once, before the node accepts commands.
   [[nodiscard]] result<void> record() const;

@@ -2,6 +2,7 @@
 
 #include <cstddef>
 #include <functional>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -44,6 +45,9 @@ class event_handler {
   /// Whether a new name starts at the first event, or at the first one stored after it was deployed.
   virtual bool replays_history() const { return true; }
   virtual follow_rules rules() const { return {}; }
+  /// Set if the handler follows some types only in some deployments: those types, or an empty list while it lacks them.
+  /// Their events wait until it has them again (deployments.hpp).
+  virtual std::optional<std::vector<std::string>> optional_types() const { return std::nullopt; }
   /// Called once, before begin() and handle().
   virtual void attach(const handler_host&) {}
   /// This node leads a shard from now on, or does so again. What it was given before, and has not told

@@ -81,12 +81,30 @@ bool subscription_runner::step(followed_shard& of) {
 result<void> subscription_runner::take_over(followed_shard& of) {
   BV_ASSIGN(of.history, deployed_.history_of(*handler_, of.id));
   BV_ASSIGN(of.told, log_store_.read_cursor(handler_->name(), of.id));
+  of.taken_over = of.told;
+  if (optional_types_) BV_TRY(take_over_optional_types(of));
   of.events.begin(of.told);
   of.stored = of.told;
   handler_->begin(of.id);
   of.led = true;
   measured_.through[of.id.value] = of.told.value;
   return {};
+}
+
+/// Without the types, records where their events begin to wait. With them, returns to that position.
+result<void> subscription_runner::take_over_optional_types(followed_shard& shard) {
+  BV_ASSIGN(shard.optional, log_store_.read_cursor(optional_cursor(*handler_), shard.id));
+  if (moves_optional_cursor(shard)) {
+    shard.told = std::min(shard.told, storage::event_offset{shard.optional.value - 1});
+  } else if (optional_types_->empty() && shard.optional.value == 0 && deployed_.handlers_can_change) {
+    shard.optional = shard.told.next();
+    cursors_.write(optional_cursor(*handler_), shard.id, shard.optional);
+  }
+  return {};
+}
+
+bool subscription_runner::moves_optional_cursor(const followed_shard& shard) const {
+  return shard.optional.value > 0 && !optional_types_->empty();
 }
 
 result<void> subscription_runner::read_and_hand_over(followed_shard& of) {
@@ -121,7 +139,11 @@ result<void> subscription_runner::read_new_events(followed_shard& of) {
 }
 
 void subscription_runner::add_page(followed_shard& of, event_page page) {
-  std::erase_if(page.events, [&](const logged_event& event) { return of.history.contains(event); });
+  std::erase_if(page.events, [&](const logged_event& event) {
+    const bool is_handled = optional_types_ && event.offset <= of.taken_over &&
+                            std::ranges::count(*optional_types_, event.entity.type()) == 0;
+    return is_handled || of.history.contains(event);
+  });
   of.events.add(std::move(page));
   if (of.events.empty()) of.events.advance();
 }
@@ -169,7 +191,11 @@ void subscription_runner::store_cursor(followed_shard& of) {
   if (!of.led || cursor <= of.stored) return;
   of.stored = cursor;
   measured_.through[of.id.value] = cursor.value;
-  cursors_.write(handler_->name(), of.id, cursor);
+  if (moves_optional_cursor(of)) {
+    of.optional = cursor.next();
+    cursors_.write(optional_cursor(*handler_), of.id, of.optional);
+  }
+  if (cursor > of.taken_over) cursors_.write(handler_->name(), of.id, cursor);
   if (tell_) tell_later();
 }
 
@@ -185,6 +211,7 @@ void subscription_runner::tell_cursors() {
   for (auto& one : shards_) {
     if (!one.led || one.events.cursor() == one.told) continue;
     one.told = one.events.cursor();
+    if (one.optional.value > 0) tell_(one.id, optional_cursor(*handler_), one.optional);
     tell_(one.id, handler_->name(), one.told);
   }
 }

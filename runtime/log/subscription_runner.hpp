@@ -60,6 +60,8 @@ class subscription_runner final : public yielding_actor {
     storage::event_offset told = {};    ///< the other nodes
     storage::event_offset stored = {};  ///< in the journal
     skipped_history history = {};
+    storage::event_offset taken_over = {};  ///< the cursor when this node became the leader
+    storage::event_offset optional = {};    ///< the value of optional_cursor()
   };
 
   void follow_appends();
@@ -73,12 +75,15 @@ class subscription_runner final : public yielding_actor {
   void try_later(event_window::entry& what, const event_window::place& at, const error& why);
   void store_cursor(followed_shard& of);
   result<void> take_over(followed_shard& of);
+  result<void> take_over_optional_types(followed_shard& shard);
+  [[nodiscard]] bool moves_optional_cursor(const followed_shard& shard) const;
   void tell_later();
   void tell_cursors();
 
   std::shared_ptr<event_handler> handler_;
   const std::vector<event_interest> wanted_;
   const bool begins_at_append_ = handler_->rules().begins_at_append;
+  const std::optional<std::vector<std::string>> optional_types_ = handler_->optional_types();
   const limits& bounds_;
   const deployments deployed_;
   storage::journal& log_store_;

@@ -103,6 +103,8 @@ struct node_options {
   std::shared_ptr<pending_events> pending = {};
   /// Can reject a command or a view by the entity's type, before it is routed. May be empty. Threads: any.
   std::function<result<void>(std::string_view type)> check_type = {};
+  /// A later start may have other handlers, so the events of event_handler::optional_types() must wait for it.
+  bool handlers_can_change = false;
 };
 
 /// The runtime of one node over a store: its shards, followers of the log, and the way to them. Everything that is

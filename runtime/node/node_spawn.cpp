@@ -64,7 +64,8 @@ cursor_teller node::parts::cursor_teller_of() {
 
 deployments node::parts::deployments_of() {
   const bool joins = options.cluster && !founded_by(options.cluster->founded, options.cluster->self.node);
-  return {*store.log, upcast_log, options.handlers, options.notes, time.now(), cursor_teller_of(), joins};
+  return {*store.log,         upcast_log, options.handlers,           options.notes, time.now(),
+          cursor_teller_of(), joins,      options.handlers_can_change};
 }
 
 void node::parts::spawn_shards() {

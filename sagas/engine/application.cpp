@@ -148,8 +148,8 @@ application::application(const std::vector<domain>& domains, std::vector<std::sh
     append(engine.services, each.services);
     // An application that was switched off must still learn of the users that were erased meanwhile.
     if (!each.reactions.empty())
-      handlers_.push_back(
-          make_reactions(each.name, each.reactions, notes, {each.replays_history, saga_names, !each.apps.empty()}));
+      handlers_.push_back(make_reactions(each.name, each.reactions, notes,
+                                         {each.replays_history, saga_names, !each.apps.empty(), each.optional_types}));
     append(engine.definitions, dead_letters_of(each.name, each.reactions, contracts, aggregates_));
     for (const auto& one : each.deliveries) {
       handlers_.push_back(make_delivery(one, notes));

@@ -2,6 +2,7 @@
 
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -115,6 +116,9 @@ struct domain {
   std::vector<make_retention> retention_rules;
   std::shared_ptr<const sim::playbook> playbook;  ///< null: the simulator uses only the contracts
   bool replays_history = false;
+  /// Set if one application may add reactions to this domain. It lists the types that only those reactions follow, so
+  /// that their events wait while the application is off.
+  std::optional<std::vector<std::string>> optional_types;
 
   /// What is still owed to the owner of an entity of this domain, such as "has an open return"; empty if nothing is. It
   /// prevents the erasure of the owner's data. May be null.

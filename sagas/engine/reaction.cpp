@@ -207,6 +207,7 @@ class reactions final : public runtime::event_handler {
   std::string name() const override { return name_; }
   runtime::follow_rules rules() const override { return rules_; }
   bool replays_history() const override { return options_.replays_history; }
+  std::optional<std::vector<std::string>> optional_types() const override { return options_.optional_types; }
   void attach(const runtime::handler_host& host) override { conditions_.attach(host); }
 
   std::vector<runtime::event_interest> interests() const override {

@@ -99,9 +99,10 @@ reaction when_with_state(std::string name, Respond respond) {
 }
 
 struct reaction_options {
-  bool replays_history = false;            ///< see runtime::event_handler
-  std::set<std::string> known_sagas = {};  ///< names of this node's definitions
-  bool catches_up = false;                 ///< see runtime::follow_rules
+  bool replays_history = false;                                 ///< see runtime::event_handler
+  std::set<std::string> known_sagas = {};                       ///< names of this node's definitions
+  bool catches_up = false;                                      ///< see runtime::follow_rules
+  std::optional<std::vector<std::string>> optional_types = {};  ///< see runtime::event_handler
 };
 
 /// Reactions under one cursor of the log; `name` is the cursor's. A function that fails, or a call that is rejected,

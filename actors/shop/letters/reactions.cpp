@@ -1,10 +1,10 @@
 #include "actors/shop/letters/reactions.hpp"
 
+#include <bitvelocity/toolkit/letters.hpp>
+#include <bitvelocity/toolkit/rules.hpp>
+
 #include "actors/shop/letters/order_letter.hpp"
 #include "actors/shop/storefront/views/published.hpp"
-#include "protocols/notifications/domain/notifications.hpp"
-#include "protocols/notifications/domain/rules/letter_settings.hpp"
-#include "runtime/common/with_lookup.hpp"
 
 namespace bv::notifications {
 namespace {
@@ -39,6 +39,8 @@ calls to_customer(const runtime::logged_event& logged, const order::customer_due
 }
 
 std::optional<bytes> find_with_merchant(const runtime::context& ctx, std::string_view model, std::string_view key) {
+  if (model == storefront_path) return "/shop";
+  if (model == merchant_admin_path) return "/desk";
   return model == merchant_address ? storefront::merchant_email(ctx) : ctx.known.find(model, key);
 }
 
@@ -48,6 +50,7 @@ void add_order_letters(bv::domain& hosted) {
   if (hosted.name != "post") return;
   for (auto& type : hosted.aggregates)
     if (&type->contract() == &letter::contract::reflection()) type = runtime::with_lookup(type, find_with_merchant);
+  hosted.optional_types = std::vector{order::contract::reflection().name(), payment::contract::reflection().name()};
   using sagas::when_with_state;
   const std::string writing = "write-letter";
   const std::string settings(storefront::published_name);

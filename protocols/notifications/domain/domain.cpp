@@ -6,7 +6,9 @@
 namespace bv::notifications {
 
 bv::domain domain() {
-  return bv::domain("post")
+  bv::domain post("post");
+  post.optional_types.emplace();
+  return std::move(post)
       .aggregate(aggregates())
       .view(make_outbox(), {make_list_letters, make_preview_letter})
       .reaction(reactions())

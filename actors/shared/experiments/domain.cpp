@@ -1,9 +1,9 @@
 #include <bitvelocity/domain.hpp>
+#include <bitvelocity/toolkit/hosting.hpp>
 
 #include "actors/experiments_aggregates.hpp"
 #include "actors/shared/experiments/contracts/bv_experiments.hpp"
 #include "actors/shared/experiments/views/read_model.hpp"
-#include "sagas/engine/linking/link_domains.hpp"
 
 namespace bv::experiments {
 namespace {
@@ -28,9 +28,10 @@ class gated_projection final : public runtime::projection, public sagas::linkabl
   }
 
   result<shared> link(const std::shared_ptr<const sagas::contract_directory>& contracts,
-                      const runtime::note_handler& notes) const override {
+                      const runtime::note_handler&) const override {
     const auto& unlinked = dynamic_cast<const sagas::linkable<runtime::projection>&>(*inner_);
-    BV_ASSIGN(auto linked, unlinked.link(contracts, notes));
+    // It follows only the feed by name, and a program without the feed needs no warning.
+    BV_ASSIGN(auto linked, unlinked.link(contracts, [](const runtime::note&) {}));
     return shared(std::make_shared<const gated_projection>(std::move(linked)));
   }
 

@@ -194,6 +194,7 @@ result<void> visit_entity_history(runtime::event_log& log, const entity_key& ent
 
 result<data_subject> find_data_subject(const privacy_request& request) {
   BV_TRY(wait_for<result<void>>([&](auto done) { request.entities.when_current({}, done); }));
+  BV_TRY(request.entities.check_complete());
   BV_ASSIGN(const auto name, resolve_subject_name(request));
   BV_ASSIGN(const auto links, find_principal_links(request, name.email));
 

@@ -12,6 +12,8 @@ namespace bv::edge {
 class stored_data : public runtime::gateway {
  public:
   [[nodiscard]] virtual const contract_book& contracts() const = 0;
+  /// Error `app_not_built` if there are entities of an application that this program was built without.
+  [[nodiscard]] virtual result<void> check_complete() const = 0;
   /// The hosted types, and those of the others that are known to have events. Webhooks and connectors still owe these.
   [[nodiscard]] virtual const contract_book& with_events() const = 0;
   /// What is still owed to the entity's owner, such as "has an open return"; empty if nothing is.

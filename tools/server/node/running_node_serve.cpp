@@ -4,7 +4,6 @@
 #include "base/version.hpp"
 #include "runtime/read_models/members_projection.hpp"
 #include "sagas/engine/timeline/timeline.hpp"
-#include "sim/record/scenario_query.hpp"
 #include "tools/server/node/config/settings.hpp"
 #include "tools/server/node/operations/backup_operation.hpp"
 #include "tools/server/node/operations/cluster_operations.hpp"
@@ -47,7 +46,8 @@ std::vector<std::shared_ptr<const runtime::query_handler>> running_node::parts::
   sagas::call_catalog catalog{definitions, hosted.contracts(), {}};
   for (const auto& query : all) catalog.queries.push_back(&query->contract());
   all.push_back(sagas::make_timeline_query(node->inside(), node->events(), std::move(catalog)));
-  all.push_back(sim::make_scenario_query(store, node->events().shard_count(), whole.domains, definitions));
+  if (whole.make_scenario_query)
+    all.push_back(whole.make_scenario_query(store, node->events().shard_count(), whole.domains, definitions));
   return all;
 }
 

@@ -30,6 +30,15 @@ std::string app_agreement::difference_to(const std::string& node, const app_name
          to_toml_list(choice_.on) + "; give all nodes the same list";
 }
 
+std::vector<std::string> app_agreement::problems() const {
+  const std::scoped_lock lock(mutex_);
+  std::vector<std::string> lines;
+  lines.reserve(differing_.size());
+  for (const auto& [node, apps] : differing_)
+    lines.push_back(difference_to(node, apps) + ", or stop the node whose list is wrong (" + code + ")");
+  return lines;
+}
+
 result<void> app_agreement::check_type(std::string_view type) const {
   constexpr int retry_after_ms = 1000;
   const auto* const owner = differs_ ? find_domain_of(hosted_, type) : nullptr;

@@ -25,6 +25,8 @@ class app_agreement {
   void watch(cluster::link_options& links);
 
   [[nodiscard]] bool differs() const { return differs_; }
+  /// One line for each node with another list, with the remedy.
+  [[nodiscard]] std::vector<std::string> problems() const;
   /// Error `apps_differ`.
   [[nodiscard]] result<void> check_type(std::string_view type) const;
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 
+#include "base/schema/contract_builder.hpp"
 #include "base/schema/sagas/saga.hpp"
 #include "base/text/split.hpp"
 #include "runtime/log/interest_in.hpp"
@@ -50,6 +51,20 @@ app_record::names saga_names_of(const domain& part) {
   return names;
 }
 
+/// The stored types of applications that this program was built without. Only the path of a contract shows that it was
+/// built in: all versions have kept those of applications in subfolders of `actors`.
+app_record::names omitted_types(const std::vector<domain>& hosted, const rpc::received_contracts* stored) {
+  app_record::names types;
+  if (!stored) return types;
+  for (const auto* contract : stored->aggregates()) {
+    const std::string_view path = contract->source().roots.front().getProto().getDisplayName().cStr();
+    if (path.starts_with("actors/") && std::ranges::count(path, '/') > 1) types.insert(contract->name());
+  }
+  for (const auto* contract : own_contracts(hosted)) types.erase(contract->name());
+  for (const auto* contract : contracts_of(app_choice_of(hosted).off)) types.erase(contract->name());
+  return types;
+}
+
 class switch_planner {
  public:
   switch_planner(const std::vector<domain>& hosted, const rpc::received_contracts* stored, const log_scanner& scan,
@@ -64,6 +79,7 @@ class switch_planner {
   result<app_switch> plan() && {
     planned_.record.on = {choice_.on.begin(), choice_.on.end()};
     for (const auto& part : choice_.off) BV_TRY(switch_off(part));
+    for (const auto& name : omitted_types(hosted_, stored_)) BV_TRY(reserve_type(name));
     for (const auto& part : hosted_) {
       if (!part.apps.empty()) BV_TRY(switch_on(part));
       if (!part.choice) BV_TRY(check_user_domain(part));
@@ -91,15 +107,19 @@ class switch_planner {
       const auto& name = type->contract().name();
       // The stored contract is the better evidence, because an earlier version does not update the record.
       const auto* const stored = stored_contract(name);
-      if (planned_.record.types.contains(name) || !(stored ? have_same_origin(*stored, type->contract()) : was_on))
-        continue;
-      BV_ASSIGN(const auto* log, contents());
-      if (log->types.contains(name))
-        planned_.record.types.insert(name);
-      else if (stored)
-        planned_.unused_contracts.insert(name);
+      if (stored ? have_same_origin(*stored, type->contract()) : was_on) BV_TRY(reserve_type(name));
     }
     return was_on ? reserve_sagas(part) : result<void>();
+  }
+
+  result<void> reserve_type(const std::string& name) {
+    if (planned_.record.types.contains(name)) return {};
+    BV_ASSIGN(const auto* log, contents());
+    if (log->types.contains(name))
+      planned_.record.types.insert(name);
+    else if (stored_contract(name))
+      planned_.unused_contracts.insert(name);
+    return {};
   }
 
   result<void> reserve_sagas(const domain& part) {
@@ -195,9 +215,11 @@ result<app_switch> plan_app_switch(const std::string& data_dir, const std::vecto
   const auto& choice = app_choice_of(hosted);
   BV_ASSIGN(const auto before, read_app_record(data_dir));
   const app_record by_default{.on = {choice.by_default.begin(), choice.by_default.end()}};
-  if (!before && !choice.is_explicit) return app_switch{by_default};
-  BV_ASSIGN(const auto stored, read_stored_contracts(data_dir));
-  BV_ASSIGN(auto planned, switch_planner(hosted, stored.get(), scan, before.value_or(by_default)).plan());
+  const auto stored = read_stored_contracts(data_dir);
+  const bool omits_types = stored && !omitted_types(hosted, stored->get()).empty();
+  if (!before && !choice.is_explicit && !omits_types) return app_switch{by_default};
+  if (!stored) return failure(stored.error());
+  BV_ASSIGN(auto planned, switch_planner(hosted, stored->get(), scan, before.value_or(by_default)).plan());
   if (!before && choice.by_default.empty()) planned.foreign_read_models.clear();  // no application has made a table
   planned.writes_record = planned.record != before;
   return planned;

@@ -31,9 +31,19 @@ result<void> reserved_names::add(const std::vector<std::string>& announced) {
     for (const auto& saga : part.definitions)
       if (std::ranges::count(announced, "saga:" + saga.name) > 0) merged.sagas.insert(saga.name);
   }
+  // This program may have been built without the application.
+  constexpr std::string_view type_prefix = "type:";
+  for (const auto& name : announced)
+    if (name.starts_with(type_prefix) && !find_domain_of(hosted_, name.substr(type_prefix.size())))
+      merged.types.insert(name.substr(type_prefix.size()));
   if (merged != record_) BV_TRY(write_app_record(data_dir_, merged));
   record_ = std::move(merged);
   return {};
+}
+
+app_record::names reserved_names::types() const {
+  const std::scoped_lock lock(mutex_);
+  return record_.types;
 }
 
 std::vector<const schema::aggregate_contract*> reserved_names::contracts() const {

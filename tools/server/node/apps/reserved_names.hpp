@@ -21,7 +21,8 @@ class reserved_names {
   [[nodiscard]] std::vector<std::string> announced() const;
   /// Adds what another node has announced. It writes the record if a name is new, which is rare.
   result<void> add(const std::vector<std::string>& announced);
-  /// Of the reserved types.
+  [[nodiscard]] app_record::names types() const;
+  /// Of the reserved types that this program has.
   [[nodiscard]] std::vector<const schema::aggregate_contract*> contracts() const;
 
  private:

@@ -2,6 +2,7 @@
 
 #include <map>
 
+#include "base/text/split.hpp"
 #include "runtime/entities/entity.hpp"
 #include "runtime/shard_of.hpp"
 #include "sagas/engine/apps/app_choice.hpp"
@@ -28,6 +29,17 @@ class stored_entities final : public edge::stored_data {
 
   const edge::contract_book& contracts() const override { return contracts_; }
   const edge::contract_book& with_events() const override { return source_.with_events; }
+
+  result<void> check_complete() const override {
+    std::vector<std::string> missing;
+    for (const auto& type : source_.reserved.types())
+      if (!contracts_.find(type)) missing.push_back(type);
+    if (missing.empty()) return {};
+    return failure(
+        error_kind::conflict, "app_not_built",
+        "nothing was done, because this program cannot search the stored entities of the types " + join(missing, ", ") +
+            ". Run the node with a program that includes their applications (-Dapps); they can stay switched off");
+  }
 
   result<std::string> open_item(std::string_view type, bytes_view state) const override {
     const auto* const owner =

@@ -6,6 +6,7 @@
 #include "runtime/limits.hpp"
 #include "sagas/engine/domain.hpp"
 #include "storage/store.hpp"
+#include "tools/server/node/apps/reserved_names.hpp"
 
 namespace bv::tools {
 
@@ -18,6 +19,7 @@ struct stored_data_source {
   const std::string& data_dir;
   std::uint16_t shards = 0;
   edge::contract_book with_events;
+  const reserved_names& reserved;
 };
 
 /// Error `contracts_corrupt`.

@@ -24,6 +24,13 @@ using state = members::state;
 /// Nodes that answer do so in milliseconds.
 constexpr auto answers_within = 2s;
 
+/// A node with other applications keeps its health, because a rolling restart that changes them must go on.
+json::object survey_report(const runtime::node& node, const app_agreement& apps) {
+  auto report = cluster_report(node.survey(answers_within));
+  for (const auto& line : apps.problems()) report.at("problems").as_array().emplace_back(line);
+  return report;
+}
+
 // --- What is asked of it -----------------------------------------------------------------------------------------
 
 struct arguments {
@@ -148,7 +155,8 @@ constexpr change changes[] = {
 
 class change_operation final : public admin::operation {
  public:
-  change_operation(runtime::node& of, const change& what) : of_(of), what_(what) {}
+  change_operation(runtime::node& of, const app_agreement& apps, const change& what)
+      : of_(of), apps_(apps), what_(what) {}
 
   std::string_view name() const override { return what_.name; }
   bool alone() const override { return false; }
@@ -158,7 +166,7 @@ class change_operation final : public admin::operation {
     BV_ASSIGN(const auto command, what_.command(asked, of_.survey(answers_within)));
     BV_ASSIGN(const auto version, ask(command, now));
     if (asked.wait) BV_TRY(wait_until_done(asked, version, now));
-    return cluster_report(of_.survey(answers_within));
+    return survey_report(of_, apps_);
   }
 
  private:
@@ -240,29 +248,31 @@ class change_operation final : public admin::operation {
   }
 
   runtime::node& of_;
+  const app_agreement& apps_;
   const change& what_;
 };
 
 class cluster_operation final : public admin::operation {
  public:
-  explicit cluster_operation(const runtime::node& of) : of_(of) {}
+  cluster_operation(const runtime::node& of, const app_agreement& apps) : of_(of), apps_(apps) {}
   std::string_view name() const override { return "cluster"; }
   bool alone() const override { return false; }
   result<json::object> run(const json::object& given, const admin::running&) override {
     if (!given.empty()) return bad_arguments("the operation takes no arguments", std::string(given.begin()->key()));
-    return cluster_report(of_.survey(answers_within));
+    return survey_report(of_, apps_);
   }
 
  private:
   const runtime::node& of_;
+  const app_agreement& apps_;
 };
 
 }  // namespace
 
-std::vector<std::unique_ptr<admin::operation>> make_cluster_operations(runtime::node& of) {
+std::vector<std::unique_ptr<admin::operation>> make_cluster_operations(runtime::node& of, const app_agreement& apps) {
   std::vector<std::unique_ptr<admin::operation>> all;
-  all.push_back(std::make_unique<cluster_operation>(of));
-  for (const auto& what : changes) all.push_back(std::make_unique<change_operation>(of, what));
+  all.push_back(std::make_unique<cluster_operation>(of, apps));
+  for (const auto& what : changes) all.push_back(std::make_unique<change_operation>(of, apps, what));
   return all;
 }
 

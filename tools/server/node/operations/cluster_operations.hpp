@@ -5,10 +5,11 @@
 
 #include "protocols/admin/operation.hpp"
 #include "runtime/node/node.hpp"
+#include "tools/server/node/apps/app_agreement.hpp"
 
 namespace bv::tools {
 
-/// What operators ask of a cluster, through any of its nodes. `of` must outlive them.
+/// What operators ask of a cluster, through any of its nodes. `of` and `apps` must outlive them.
 ///
 ///   cluster                                    → cluster_report() of all nodes that answer within 2 s
 ///   join, drain, resume {"name"}
@@ -22,6 +23,6 @@ namespace bv::tools {
 /// and tell {"settled", "shards"} meanwhile. The result is that of `cluster`. Errors: `bad_arguments` (invalid),
 /// `not_waiting` (not_found), `node_alive`, those of the commands in members.capnp; and `cancelled` and `no_progress`
 /// (nothing has moved for a minute), which undo nothing.
-std::vector<std::unique_ptr<admin::operation>> make_cluster_operations(runtime::node& of);
+std::vector<std::unique_ptr<admin::operation>> make_cluster_operations(runtime::node& of, const app_agreement& apps);
 
 }  // namespace bv::tools

@@ -181,7 +181,7 @@ result<bytes> file_cipher::unseal(bytes file, const std::string& path) const {
   return file;
 }
 
-result<void> check_at_rest(const std::string& folder, const file_cipher* cipher) {
+result<void> check_folder_key(const std::string& folder, const file_cipher* cipher) {
   const auto current = folder + "/CURRENT";
   std::ifstream file(current, std::ios::binary);
   if (file) {
@@ -197,6 +197,11 @@ result<void> check_at_rest(const std::string& folder, const file_cipher* cipher)
                      folder);
     }
   }
+  return {};
+}
+
+result<void> check_at_rest(const std::string& folder, const file_cipher* cipher) {
+  BV_TRY(check_folder_key(folder, cipher));
   if (!cipher) return {};
   std::error_code code;
   for (std::filesystem::directory_iterator at(folder, code), end; !code && at != end; at.increment(code)) {

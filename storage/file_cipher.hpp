@@ -74,5 +74,7 @@ class file_cipher {
 /// without if it is null. Files that end within their head are emptied, and logs of zeros:
 /// nothing was in them. Errors: as open()'s; `data_encrypted` (invalid): it needs a key.
 result<void> check_at_rest(const std::string& folder, const file_cipher* cipher);
+/// Only the check of the key. It changes no file, so a node may be using the folder.
+result<void> check_folder_key(const std::string& folder, const file_cipher* cipher);
 
 }  // namespace bv::storage

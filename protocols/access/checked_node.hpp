@@ -12,6 +12,17 @@
 
 namespace bv::access {
 
+/// What a node requires of its key file. Errors: `wrong_key_file`, `key_file_unreadable`.
+struct expected_key_file {
+  std::string path;
+  std::string fingerprint;  ///< of the file that the data belongs to; empty if there has been none
+  bool is_passive = false, is_in_cluster = false;
+
+  /// For a file that does not exist.
+  [[nodiscard]] result<void> check_may_create() const;
+  [[nodiscard]] result<void> check_matches(const keyring& keys) const;
+};
+
 /// All that a node has in auth mode jwt, put together.
 class checked_node {
  public:

@@ -188,19 +188,26 @@ class preparation {
   storage::store store_;
 };
 
-result<stored> check_or_create_state(const site_options& options, durable_cell& cell, std::optional<stored> known) {
-  const bool matches = known && known->deployment == options.deployment && known->region == options.region;
-  if (matches) return *std::move(known);
+bool has_same_names(const site_options& options, const stored& known) {
+  return known.deployment == options.deployment && known.region == options.region;
+}
+
+result<void> check_site_names(const site_options& options, const std::optional<stored>& known) {
+  if (!known || has_same_names(options, *known)) return {};
   // Until the first operation, nothing refers to the names, so a mistake in them can be corrected.
-  if (!known || (known->record.empty() && known->handover.id == 0 && known->role == options.starts_as)) {
-    stored first{.deployment = options.deployment, .region = options.region, .role = options.starts_as};
-    BV_TRY(write_state(cell, first));
-    return first;
-  }
+  if (known->record.empty() && known->handover.id == 0 && known->role == options.starts_as) return {};
   return failure(error_kind::conflict, "region_mismatch",
                  "this data directory belongs to region '" + known->region + "' of deployment '" + known->deployment +
                      "', but the config names region '" + options.region + "' of '" + options.deployment + "'",
                  "[region]");
+}
+
+result<stored> check_or_create_state(const site_options& options, durable_cell& cell, std::optional<stored> known) {
+  BV_TRY(check_site_names(options, known));
+  if (known && has_same_names(options, *known)) return *std::move(known);
+  stored first{.deployment = options.deployment, .region = options.region, .role = options.starts_as};
+  BV_TRY(write_state(cell, first));
+  return first;
 }
 
 }  // namespace
@@ -221,6 +228,12 @@ result<prepared_site> prepare(const site_options& options, site_folder& folder,
   }
   prepared.stored = std::move(state);
   return prepared;
+}
+
+result<role> check_folder(const site_options& options, site_folder& folder) {
+  BV_ASSIGN(const auto known, read_state(folder.cell(state_cell)));
+  BV_TRY(check_site_names(options, known));
+  return known ? known->role : options.starts_as;
 }
 
 result<std::optional<role>> stored_role(site_folder& folder) {

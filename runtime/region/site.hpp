@@ -52,6 +52,9 @@ result<prepared_site> prepare(const site_options& options, site_folder& folder,
                               const std::vector<std::shared_ptr<const aggregate_type>>& aggregates, const clock& time,
                               const note_handler& notes);
 
+/// The role that prepare() would begin with, or why it would reject the folder. Changes nothing.
+result<role> check_folder(const site_options& options, site_folder& folder);
+
 /// Nothing if the folder has never been in a region. Errors: `region_state_corrupt`, and those of the cell.
 result<std::optional<role>> stored_role(site_folder& folder);
 

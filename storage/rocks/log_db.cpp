@@ -87,8 +87,13 @@ result<std::unique_ptr<log_db>> log_db::open(const store_options& options) {
 }
 
 result<std::unique_ptr<log_db>> log_db::open_to_read(const store_options& options) {
+  BV_TRY(check_at_rest(options.folder + "/log", options.cipher.get()));
+  return open_in_use(options);
+}
+
+result<std::unique_ptr<log_db>> log_db::open_in_use(const store_options& options) {
   std::unique_ptr<log_db> opened(new log_db(options, options.folder + "/log"));
-  BV_TRY(check_at_rest(opened->folder_, options.cipher.get()));
+  BV_TRY(check_folder_key(opened->folder_, options.cipher.get()));
   BV_TRY(opened->open_database(access::read));
   BV_TRY(opened->check_settings(options.shards, access::read));
   for (std::uint16_t i = 0; i < options.shards; ++i) BV_TRY(opened->load_bounds(shard_id{i}));

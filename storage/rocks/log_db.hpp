@@ -27,6 +27,8 @@ class log_db {
   static result<std::unique_ptr<log_db>> open(const store_options& options);
   /// For reads only: changes nothing in the folder, so it does not repair a torn tail either.
   static result<std::unique_ptr<log_db>> open_to_read(const store_options& options);
+  /// The same while a node may be writing. Unlike open_to_read(), it does not empty blank encrypted files.
+  static result<std::unique_ptr<log_db>> open_in_use(const store_options& options);
   ~log_db();
 
   [[nodiscard]] std::uint16_t shards() const { return static_cast<std::uint16_t>(bounds_.size()); }

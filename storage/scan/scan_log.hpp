@@ -17,4 +17,8 @@ result<void> scan_log(journal& log, std::uint16_t shards, const record_visitor& 
 /// The same for a data directory, which a node may be using. It changes no file.
 result<void> scan_log(const store_options& options, const record_visitor& visit);
 
+/// The same for one shard, until `is_done` returns true. It is asked before each page of the log.
+result<void> scan_shard(const store_options& options, shard_id shard, const record_visitor& visit,
+                        const std::function<bool()>& is_done);
+
 }  // namespace bv::storage

@@ -13,6 +13,7 @@
 
 #include <fcntl.h>
 #include <sys/file.h>
+#include <sys/mman.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -23,6 +24,7 @@
 #include "base/hash.hpp"
 #include "base/sha256.hpp"
 #include "protocols/edge/ids.hpp"
+#include "storage/backup/files.hpp"
 
 namespace bv::access {
 namespace {
@@ -92,6 +94,20 @@ result<std::unique_ptr<key_file>> key_file::open(const std::string& path) {
                    "another node is using this key file; each node needs its own copy", path);
   BV_TRY(made->read());
   return made;
+}
+
+result<std::unique_ptr<key_file>> key_file::open_copy(const std::string& path) {
+  constexpr std::uint64_t size_bytes_max = std::uint64_t{4} << 30;
+  BV_ASSIGN(const auto content, storage::read_small_file(path, size_bytes_max));
+  const int copy = ::memfd_create("access-keys", MFD_CLOEXEC);
+  if (copy < 0) return failure(error_kind::internal, "key_file_unreadable", "cannot copy it to memory", path);
+  result<std::unique_ptr<key_file>> opened =
+      failure(error_kind::internal, "key_file_unreadable", "cannot copy it to memory");
+  if (::write(copy, content.data(), content.size()) == std::ssize(content))
+    opened = key_file::open("/proc/self/fd/" + std::to_string(copy));
+  ::close(copy);
+  if (!opened) opened.error().context = path;
+  return opened;
 }
 
 key_file::~key_file() { ::close(file_); }

@@ -21,6 +21,8 @@ class key_file {
   static result<void> create(const std::string& path);
   /// Errors: `key_file_unreadable`, `key_file_damaged`, `key_file_in_use`; the path is their context.
   static result<std::unique_ptr<key_file>> open(const std::string& path);
+  /// Opens a copy in memory, which works while a node has locked the file.
+  static result<std::unique_ptr<key_file>> open_copy(const std::string& path);
   ~key_file();
 
   /// 32 bytes, as each key has.

@@ -1,8 +1,5 @@
 #include "tools/cli/admin/decrypt_command.hpp"
 
-#include <sys/mman.h>
-#include <unistd.h>
-
 #include <cstdio>
 #include <utility>
 
@@ -28,20 +25,6 @@ result<bytes> read_export(const std::string& file, const std::string& key_file) 
   return failure(error_kind::invalid, "key_file_unusable", "the file is encrypted; add --encryption-key-file", file);
 }
 
-/// Opens a copy in memory, because a running node has locked the file.
-result<std::unique_ptr<access::key_file>> open_key_file_copy(const std::string& path) {
-  BV_ASSIGN(const auto content, storage::read_small_file(path, decrypted_size_bytes_max));
-  const int copy = ::memfd_create("access-keys", MFD_CLOEXEC);
-  if (copy < 0) return failure(error_kind::internal, "key_file_unreadable", "cannot copy it to memory", path);
-  result<std::unique_ptr<access::key_file>> opened =
-      failure(error_kind::internal, "key_file_unreadable", "cannot copy it to memory");
-  if (::write(copy, content.data(), content.size()) == std::ssize(content))
-    opened = access::key_file::open("/proc/self/fd/" + std::to_string(copy));
-  ::close(copy);
-  if (!opened) opened.error().context = path;
-  return opened;
-}
-
 /// A field stays encrypted if its user was erased, or if the keys are those of another deployment.
 bytes decrypt_personal_fields(bytes_view json, access::keyring& keys) {
   const auto opening = std::string("\"").append(access::sealed_prefix);
@@ -63,7 +46,7 @@ result<void> print_decrypted(const std::string& file, const std::string& key_fil
                    "--encryption-key-file or --access-key-file must name a file");
   BV_ASSIGN(auto content, read_export(file, key_file));
   if (!access_key_file.empty()) {
-    BV_ASSIGN(auto opened, open_key_file_copy(access_key_file));
+    BV_ASSIGN(auto opened, access::key_file::open_copy(access_key_file));
     access::keyring keys(std::move(opened));
     content = decrypt_personal_fields(content, keys);
   }

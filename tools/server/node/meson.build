@@ -10,7 +10,7 @@ embedded_config = configure_file(
 server_sources += files(
   'caretaker.cpp', 'open_files.cpp', 'running_node.cpp', 'running_node_serve.cpp', 'running_node_start.cpp',
   'running_node_check.cpp', 'spoken.cpp',
-  'apps/app_agreement.cpp', 'data_folder/app_record.cpp', 'data_folder/folder_check.cpp', 'apps/app_switch.cpp',
+  'apps/app_agreement.cpp', 'data_folder/app_record.cpp', 'folder_check.cpp', 'apps/app_switch.cpp',
   'apps/reserved_names.cpp', 'apps/app_advice.cpp', 'apps/stored_entities.cpp',
   'cluster/cluster_progress.cpp', 'cluster/cluster_report.cpp', 'cluster/cluster_start.cpp',
   'config/config.cpp', 'config/config_files.cpp', 'config/connector_checks.cpp', 'config/own_environment.cpp', 'config/program.cpp',

@@ -9,6 +9,7 @@
 #include "tools/server/node/config/region_settings.hpp"
 #include "tools/server/node/data_folder/contract_rollback.hpp"
 #include "tools/server/node/data_folder/temporary_folder.hpp"
+#include "tools/server/node/folder_check.hpp"
 #include "tools/server/node/running_node_parts.hpp"
 
 namespace bv::tools {
@@ -19,7 +20,7 @@ program with_local_protocols(program loaded) {
   static constexpr std::string_view local[] = {"tls", "http", "web", "rest", "websocket", "graphql", "grpc", "access"};
   auto protocols = *loaded.protocols;
   std::erase_if(protocols, [](const edge::protocol& candidate) {
-    return candidate.apps.empty() && std::ranges::count(local, candidate.name) == 0;
+    return candidate.apps.empty() && !candidate.outbound && std::ranges::count(local, candidate.name) == 0;
   });
   loaded.protocols = std::make_shared<const std::vector<edge::protocol>>(std::move(protocols));
   loaded.health_checks.clear();
@@ -41,9 +42,10 @@ node_config isolated_config(node_config config, const std::string& folder) {
 
 result<void> check_stored_data(const node_config& config, const program& loaded, reserved_names& reserved,
                                const runtime::note_handler& warn) {
-  if (is_new_data_dir(config)) return {};
   storage::store_options options{.folder = config.node.data_dir, .shards = config.cluster.shards};
   BV_ASSIGN(options.cipher, storage::file_cipher::read_keys(config.storage.encryption_key_file));
+  BV_TRY(check_data_folder(config, options, warn));
+  if (is_new_data_dir(config)) return {};
   result<void> scanned;
   const auto planned = plan_app_switch(options.folder, *loaded.domains, [&](const storage::record_visitor& visit) {
     return scanned = storage::scan_log(options, visit);

@@ -107,17 +107,23 @@ void configure_networking(const node_config& config, caf::actor_system_config& a
   if (config.cluster.wanted()) basp::load_middleman(actors, cluster::link_options().ping_interval);
 }
 
+result<void> check_identity(const std::string& data_dir) {
+  BV_ASSIGN(const auto identity, read_identity(data_dir));
+  if (identity && !identity->copy.empty())
+    return failure(error_kind::conflict, "data_folder_copied",
+                   "this data directory is a copy of a live node's (" + identity->copy +
+                       "): empty it to start another node; only if that node is permanently gone, remove \"copy\" from "
+                       "the directory's cluster.json",
+                   "[node] data_dir");
+  return {};
+}
+
 result<cluster_seat> take_seat(caf::actor_system& actors, const node_config& config, const folder_history& history,
                                logger& log, const runtime::note_handler& notes, const while_waiting& meanwhile) {
   auto options = link_options_of(config, history);
   if (history.apps) history.apps->watch(options);
+  BV_TRY(check_identity(config.node.data_dir));
   BV_ASSIGN(auto identity, own_identity(config.node.data_dir));
-  if (!identity.copy.empty())
-    return failure(error_kind::conflict, "data_folder_copied",
-                   "this data directory is a copy of a live node's (" + identity.copy +
-                       "): empty it to start another node; only if that node is permanently gone, remove \"copy\" from "
-                       "the directory's cluster.json",
-                   "[node] data_dir");
   if (!identity.cluster) {
     auto self = hello_of(config, identity);
     self.has_log = history.has_log;

@@ -40,6 +40,9 @@ std::uint64_t fresh_number();
 /// Prepares the node's actor system for take_seat(): loads CAF's middleman if the config asks for a cluster.
 void configure_networking(const node_config& config, caf::actor_system_config& actors);
 
+/// Changes nothing. Errors: `identity_corrupt`, `data_folder_copied`.
+result<void> check_identity(const std::string& data_dir);
+
 /// Finds out which node of which cluster the data folder is; the first time it founds the cluster together
 /// with the other seeds, or is given its charter, and waits for that as long as it takes, unless it is
 /// cancelled. The folder must be locked by the caller. Errors: as runtime::bootstrap's and links::open's;

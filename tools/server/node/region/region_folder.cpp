@@ -3,6 +3,7 @@
 #include <filesystem>
 #include <map>
 #include <mutex>
+#include <optional>
 #include <utility>
 
 #include "runtime/mirror/durable_cell.hpp"
@@ -72,7 +73,7 @@ class file_cell final : public runtime::durable_cell {
 
 class disk_region_folder final : public runtime::region::site_folder {
  public:
-  disk_region_folder(storage::store_options main_store, storage::folder_lock lock)
+  disk_region_folder(storage::store_options main_store, std::optional<storage::folder_lock> lock)
       : main_(std::move(main_store)), lock_(std::move(lock)) {
     main_.catches_up = false;
   }
@@ -123,7 +124,7 @@ class disk_region_folder final : public runtime::region::site_folder {
   }
 
   storage::store_options main_;
-  const storage::folder_lock lock_;
+  const std::optional<storage::folder_lock> lock_;
   std::mutex mutex_;  ///< for cells_
   std::map<std::string, file_cell> cells_;
 };
@@ -136,6 +137,10 @@ result<std::unique_ptr<runtime::region::site_folder>> open_region_folder(const s
   BV_TRY(storage::check_at_rest(main_store.folder + "/log", main_store.cipher.get()));
   BV_ASSIGN(auto lock, storage::folder_lock::take(region_folder_of(main_store.folder)));
   return std::make_unique<disk_region_folder>(main_store, std::move(lock));
+}
+
+std::unique_ptr<runtime::region::site_folder> view_region_folder(const storage::store_options& main_store) {
+  return std::make_unique<disk_region_folder>(main_store, std::nullopt);
 }
 
 bool has_region_folder(const std::string& data_dir) { return path_exists(region_folder_of(data_dir)).value_or(false); }

@@ -12,6 +12,9 @@ namespace bv::tools {
 /// Errors: `data_dir_locked`, `data_dir_unusable`, and those of storage::check_at_rest().
 result<std::unique_ptr<runtime::region::site_folder>> open_region_folder(const storage::store_options& main_store);
 
+/// Takes no lock and creates nothing. Only for reading the cells.
+std::unique_ptr<runtime::region::site_folder> view_region_folder(const storage::store_options& main_store);
+
 /// Whether a node has ever run on this directory with `[region]`.
 bool has_region_folder(const std::string& data_dir);
 

@@ -55,6 +55,15 @@ result<void> check_first_role(const node_config& config, runtime::region::site_f
       "[region] starts_as");
 }
 
+result<void> check_may_leave_region(const storage::store_options& on_disk, runtime::region::site_folder& folder) {
+  BV_ASSIGN(const auto role, runtime::region::stored_role(folder));
+  if (!role || *role == runtime::region::role::primary) return {};
+  return failure(error_kind::conflict, "region_required",
+                 "this data directory has the region role '" + std::string(runtime::region::name_of(*role)) +
+                     "', but the config has no [region]. Restore that table; only a primary may leave its region",
+                 on_disk.folder);
+}
+
 }  // namespace
 
 result<std::unique_ptr<region_host>> region_host::prepare(const node_config& config,
@@ -102,12 +111,17 @@ result<void> region_host::open(caf::actor_system& system, storage::store& store,
 result<void> check_usable_without_region(const storage::store_options& on_disk) {
   if (!has_region_folder(on_disk.folder)) return {};
   BV_ASSIGN(const auto folder, open_region_folder(on_disk));
-  BV_ASSIGN(const auto role, runtime::region::stored_role(*folder));
-  if (!role || *role == runtime::region::role::primary) return {};
-  return failure(error_kind::conflict, "region_required",
-                 "this data directory has the region role '" + std::string(runtime::region::name_of(*role)) +
-                     "', but the config has no [region]. Restore that table; only a primary may leave its region",
-                 on_disk.folder);
+  return check_may_leave_region(on_disk, *folder);
+}
+
+result<runtime::region::role> check_region_folder(const node_config& config, const storage::store_options& on_disk) {
+  const auto folder = view_region_folder(on_disk);
+  if (!config.of<region_settings>().wanted()) {
+    if (has_region_folder(on_disk.folder)) BV_TRY(check_may_leave_region(on_disk, *folder));
+    return runtime::region::role::primary;
+  }
+  BV_TRY(check_first_role(config, *folder));
+  return runtime::region::check_folder(site_options_of(config), *folder);
 }
 
 }  // namespace bv::tools

@@ -58,4 +58,8 @@ class region_host {
 /// would otherwise become a second primary.
 result<void> check_usable_without_region(const storage::store_options& on_disk);
 
+/// The node's role, or the error of region_host::prepare() or check_usable_without_region(). It changes nothing, and works
+/// while a node is running.
+result<runtime::region::role> check_region_folder(const node_config& config, const storage::store_options& on_disk);
+
 }  // namespace bv::tools

@@ -1,0 +1,14 @@
+#pragma once
+
+#include "runtime/note.hpp"
+#include "storage/store.hpp"
+#include "tools/server/node/config/config.hpp"
+
+namespace bv::tools {
+
+/// Why a start would reject the data directory or `[access] key_file`: the shard count, the encryption, the cluster
+/// identity or the region. It changes no file, and works while a node is running.
+result<void> check_data_folder(const node_config& config, const storage::store_options& on_disk,
+                               const runtime::note_handler& warn);
+
+}  // namespace bv::tools

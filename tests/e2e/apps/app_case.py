@@ -3,8 +3,10 @@ import subprocess
 import unittest
 from pathlib import Path
 
-from bv_node import ROOT, Node, binary, temporary_folder
+from bv_node import ROOT, Node, binary, eventually, temporary_folder
 
+MUG = {"sku": "MUG-1", "quantity": 1}
+WAIT = {"Prefer": "wait=30"}
 ORDERS = ROOT / "docs/examples/orders/orders.lua"
 COUNTER = """aggregate("%s", {state = {}, commands = {add = {}}, events = {added = {}},
   decide = function() return {"added"} end, evolve = function() end})
@@ -31,6 +33,20 @@ def run_node(node, *options):
 def accepted(response):
     assert response.ok, response.body
     return response.json
+
+
+def restart(node, apps, lua=""):
+    node.close()
+    return choose(node, apps, lua).start()
+
+
+def wait_for_sagas(node, **options):
+    eventually("all sagas have ended", lambda: not accepted(node.request("GET", "/api/sagas?status=running", **options))["items"])
+
+
+def buy(node, user="ada", headers=WAIT):
+    accepted(node.request("POST", "/api/cart/items", MUG, user=user))
+    return accepted(node.request("POST", "/api/orders", {}, user=user, headers=headers))
 
 
 class AppCase(unittest.TestCase):

@@ -1,33 +1,18 @@
 """Applications are switched off and on again over stored data."""
 # covers: storage/scan/scan_log.cpp
 import json
+import re
 import tarfile
 import unittest
 from contextlib import closing
 from urllib.parse import quote
 
-from app_case import COUNTER, ORDERS, SAGA, VIEW, AppCase, accepted, choose, run_node
+from app_case import COUNTER, MUG, ORDERS, SAGA, VIEW, WAIT, AppCase, accepted, buy, choose, restart, run_node, wait_for_sagas
 from bv_node import ROOT, eventually
 from checked import Browser, Checked, bearer
 from cluster import Cluster
 from receiver import AT_HOME, Endpoint, Receiver
-
-MUG = {"sku": "MUG-1", "quantity": 1}
-WAIT = {"Prefer": "wait=30"}
-
-
-def restart(node, apps, lua=""):
-    node.close()
-    return choose(node, apps, lua).start()
-
-
-def wait_for_sagas(node, **options):
-    eventually("all sagas have ended", lambda: not accepted(node.request("GET", "/api/sagas?status=running", **options))["items"])
-
-
-def buy(node, user="ada", headers=WAIT):
-    accepted(node.request("POST", "/api/cart/items", MUG, user=user))
-    return accepted(node.request("POST", "/api/orders", {}, user=user, headers=headers))
+from regions import run_bv
 
 
 class switch_test(AppCase):
@@ -158,6 +143,25 @@ class switch_test(AppCase):
         self.assertNotIn("guest@example.com", json.dumps(accepted(node.request("GET", "/api/orders/" + order["id"], headers=staff))))
         eventually("the erased user has left the room", lambda: member not in json.dumps(accepted(bob.request("GET", room))["members"]))
 
+    def test_export_and_erasure_fail_if_the_program_lacks_an_application_with_data(self):
+        node = choose(Checked.at(self.folder, {"BV_CLUSTER_SHARDS": 1}), "", self.file(COUNTER % "omitted_diary"))
+        self.addCleanup(node.close)
+        admin = bearer(node.start().key("ada", "--role", "admin"))
+        accepted(node.request("POST", "/api/actors/omitted_diary/a/add", {}, headers=admin))
+        Browser(node).sign_up("ada@example.com")
+        self.assertEqual(restart(node, "").bv("privacy", "export", "ada@example.com").returncode, 0)  # the type was the user's
+        node.close()
+        # With this path, the stored contract is that of an application which the program does not have.
+        contracts = node.folder / "data/contracts"
+        content, count = re.subn(rb"[\w/]*omitted_diary(?=\.capnp)", lambda path: b"actors/a/".ljust(len(path[0]), b"x"), contracts.read_bytes())
+        self.assertGreater(count, 0)
+        contracts.write_bytes(content)
+        node.start()
+        for words in (["export"], ["erase", "--yes", "--force"]):
+            done = node.bv("privacy", *words, "ada@example.com")
+            self.assertNotEqual(done.returncode, 0)
+            self.assertRegex(done.stderr, "omitted_diary.*-Dapps")
+
     def test_a_cluster_changes_its_applications_by_a_rolling_restart(self):
         cluster = Cluster(self.folder, shards=3)
         self.addCleanup(cluster.close)
@@ -175,9 +179,12 @@ class switch_test(AppCase):
         rejected = b.request("POST", "/api/cart/items", MUG, user="bob")
         self.assertEqual(rejected.status, 503)
         self.assertIn('node a has [node] apps = ["chat"]', rejected.json["detail"])
+        self.assertRegex(self.bv("admin", "nodes", "--data-dir", b.folder / "data", exit_code=1),
+                         r'node a has \[node\] apps = \["chat"\].*give all nodes the same list')
         for step, (node, apps) in enumerate([(b, "chat"), (c, "chat"), (a, "chat,shop"), (b, "chat,shop"), (c, "shop,chat")]):
             accepted(restart(node, apps).request("PUT", f"/api/bv/chat/rooms/r{step}", {"name": "Room"}, user="ada", key=f"room-{step}"))
         eventually("no node warns", lambda: not any(map(has_warning, (a, b, c))))
+        eventually("the report has no problem", lambda: run_bv(b, "admin", "nodes").returncode == 0)
         self.assertEqual(accepted(c.request("GET", path, user="ada"))["status"], "paid")
         accepted(b.request("POST", "/api/cart/items", MUG, user="bob", key="after"))
 

@@ -56,6 +56,11 @@ class lint_test(unittest.TestCase):
         status, output = self.lint({"storage/null.cpp": text.format(0), "sim/other.cpp": text.format(0)})
         self.assertEqual((status, output.count("[modernize-use-nullptr")), (1, 2), output)
 
+    def test_programs_share_a_batch_and_each_main_is_still_checked(self):
+        status, output = self.lint(dict.fromkeys(["storage/null.cpp", "sim/other.cpp"], "int main() { throw 1; }\n"))
+        self.assertEqual((status, output.count("[bugprone-exception-escape")), (1, 2), output)
+        self.assertNotIn("in halves", output)
+
     def test_a_file_that_does_not_compile_is_reported_once(self):
         status, output = self.lint({"storage/null.cpp": "int number = unknown;\n", "sim/other.cpp": "int other = 1;\n"})
         self.assertEqual((status, output.count("undeclared identifier 'unknown'")), (1, 1), output)

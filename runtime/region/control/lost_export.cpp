@@ -63,6 +63,10 @@ std::vector<std::string> lost_export::revocation_notices() const {
   if (to_repeat_count_ > to_repeat_.size())
     notices.push_back("The export has " + std::to_string(to_repeat_count_ - to_repeat_.size()) +
                       " more, as `toRepeat`.");
+  if (unhosted_count_ > 0)
+    notices.push_back(std::to_string(unhosted_count_) +
+                      " lost commands have types that this node does not host. Check them in the export for erasures "
+                      "and revocations.");
   return notices;
 }
 
@@ -85,6 +89,7 @@ result<void> lost_export::add_batch(bytes_view data, bytes& lines) {
     counts_.lost_events += events.size();
     counts_.merged_commands += merged ? 1 : 0;
     const auto revoked = aggregate ? revocations_.add(*aggregate, entity, record, events) : lost_revocations::outcome{};
+    unhosted_count_ += aggregate ? 0 : 1;
     repeated_count_ += revoked.repeated ? 1 : 0;
     for (const auto& line : revoked.to_repeat)
       if (++to_repeat_count_ <= reported_revocations_max) to_repeat_.push_back(line);

@@ -47,7 +47,7 @@ class lost_export {
   lost_tail mergeable_;
   lost_revocations revocations_;
   rejoin_report counts_;
-  std::size_t repeated_count_ = 0, to_repeat_count_ = 0;
+  std::size_t unhosted_count_ = 0, repeated_count_ = 0, to_repeat_count_ = 0;
   std::vector<std::string> to_repeat_;
 };
 

@@ -132,6 +132,14 @@ TEST_CASE("region start: a rejoin exports the lost commands and truncates, which
   }
 }
 
+TEST_CASE("region start: a rejoin warns about lost commands whose application is off") {
+  promoted_folder folder;
+  folder.plan(role::fenced, step::export_lost, "west");
+  std::string logged;
+  REQUIRE(prepare(folder.options, folder, {}, folder.time, [&](const note& line) { logged += line.message; }));
+  CHECK(logged.find("1 lost commands have types that this node does not host") != std::string::npos);
+}
+
 TEST_CASE("region start: a promotion truncates and takes its seat, whichever step a crash interrupts") {
   for (int steps = 0; steps <= preparation_steps_max; ++steps) {
     CAPTURE(steps);

@@ -117,7 +117,8 @@ void print_region_outcome(const std::string& kind, const boost::json::object& st
   const auto* const rejoin = status.if_contains("lastRejoin");
   if (!rejoins && promotion != nullptr) print_last_promotion(*promotion);
   if (kind == "promote" && region_field(status, "/lastPromotion/planned") == "false")
-    fmt::print("Payments are held until they are reconciled: see GET /api/bv/payment-holds/main.\n");
+    fmt::print(
+        "Payments are held until they are reconciled, if the wallet is on: see GET /api/bv/payment-holds/main.\n");
   if (kind == "rejoin" && rejoin != nullptr) print_last_rejoin(*rejoin);
   fmt::print("{} has the role {}.\n", region_field(status, "/self/name"), region_field(status, "/self/role"));
 }

@@ -1,5 +1,7 @@
 #include "protocols/http/static_endpoint.hpp"
 
+#include <mutex>
+
 #include "base/assert.hpp"
 #include "base/hash.hpp"
 #include "protocols/http/negotiation.hpp"
@@ -38,6 +40,22 @@ class static_endpoint final : public endpoint {
 
  private:
   const document what_;
+};
+
+class lazy_endpoint final : public endpoint {
+ public:
+  explicit lazy_endpoint(std::function<document()> make) : make_(std::move(make)) {}
+
+  std::string_view media_type() const override { return {}; }
+  void serve(const call& asked) const override {
+    std::call_once(once_, [this] { made_ = make_static_endpoint(make_()); });
+    made_->serve(asked);
+  }
+
+ private:
+  const std::function<document()> make_;
+  mutable std::once_flag once_;
+  mutable std::unique_ptr<endpoint> made_;
 };
 
 class redirect_endpoint final : public endpoint {
@@ -110,6 +128,9 @@ document make_packed_document(std::string media_type, std::string packed) {
 
 std::unique_ptr<endpoint> make_static_endpoint(document what) {
   return std::make_unique<static_endpoint>(std::move(what));
+}
+std::unique_ptr<endpoint> make_lazy_endpoint(std::function<document()> make) {
+  return std::make_unique<lazy_endpoint>(std::move(make));
 }
 std::unique_ptr<endpoint> make_redirect_endpoint(std::string to) {
   return std::make_unique<redirect_endpoint>(std::move(to));

@@ -21,6 +21,8 @@ document make_document(std::string media_type, std::string plain);
 document make_packed_document(std::string media_type, std::string packed);
 
 std::unique_ptr<endpoint> make_static_endpoint(document what);
+/// Calls `make` at the first request, so that a node starts sooner and holds no large document that nobody reads.
+std::unique_ptr<endpoint> make_lazy_endpoint(std::function<document()> make);
 
 /// 307 to another path.
 std::unique_ptr<endpoint> make_redirect_endpoint(std::string to);

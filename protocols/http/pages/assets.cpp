@@ -32,10 +32,13 @@ std::string media_type_of(std::string_view name) {
 
 result<void> add_assets(route_table& routes, std::string_view folder, const std::vector<packed_asset>& assets) {
   for (const auto& asset : assets) {
-    auto made = make_packed_document(media_type_of(asset.name), std::string(asset.gzip));
-    made.content_security_policy = assets_policy;
+    const auto unpack = [asset] {
+      auto made = make_packed_document(media_type_of(asset.name), std::string(asset.gzip));
+      made.content_security_policy = assets_policy;
+      return made;
+    };
     const auto path = std::string(folder).append(asset.name == "index.html" ? "" : "/" + std::string(asset.name));
-    BV_TRY(routes.add(method::get, path, make_static_endpoint(std::move(made))));
+    BV_TRY(routes.add(method::get, path, make_lazy_endpoint(unpack)));
   }
   return {};
 }

@@ -1,7 +1,6 @@
 #include "protocols/http/typed/manual.hpp"
 
 #include <algorithm>
-#include <mutex>
 #include <utility>
 
 #include "base/text/html.hpp"
@@ -37,28 +36,24 @@ html section_of(const manual::operation& one) {
 class description_endpoint final : public endpoint {
  public:
   description_endpoint(const edge::guard& door, std::string media_type, std::function<std::string()> make)
-      : door_(door), media_type_(std::move(media_type)), make_(std::move(make)) {}
+      : door_(door), made_(make_lazy_endpoint([media_type = std::move(media_type), make = std::move(make)] {
+          auto made = make_document(media_type, make());
+          made.cache_control = "private, no-cache";
+          made.content_security_policy =
+              "default-src 'none'; style-src 'unsafe-inline'; img-src data:; frame-ancestors 'none'";
+          return made;
+        })) {}
 
   std::string_view media_type() const override { return {}; }
   void serve(const call& asked) const override {
     if (const auto allowed = door_.allow(asked.answer.who(), edge::element::description()); !allowed)
       return asked.answer.fail(allowed.error());
-    std::call_once(once_, [this] {
-      auto made = make_document(media_type_, make_());
-      made.cache_control = "private, no-cache";
-      made.content_security_policy =
-          "default-src 'none'; style-src 'unsafe-inline'; img-src data:; frame-ancestors 'none'";
-      made_ = make_static_endpoint(std::move(made));
-    });
     made_->serve(asked);
   }
 
  private:
   const edge::guard& door_;
-  const std::string media_type_;
-  const std::function<std::string()> make_;
-  mutable std::once_flag once_;
-  mutable std::unique_ptr<endpoint> made_;
+  const std::unique_ptr<endpoint> made_;
 };
 
 }  // namespace

@@ -3,18 +3,7 @@
 #include <algorithm>
 #include <set>
 
-#include "actors/domains.hpp"
-#include "actors/shared/payment_protocols.hpp"
-#include "actors/shared/processor/sim/simulated_service.hpp"
 #include "base/text/split.hpp"
-#include "protocols/protocols.hpp"
-
-#define BV_APP(name, included) \
-  namespace bv::apps {         \
-  app name();                  \
-  }
-#include "actors/app_names.inc"
-#undef BV_APP
 
 namespace bv {
 namespace {
@@ -27,6 +16,10 @@ app_names with_required(const app_catalog& catalog, app_names pending) {
     if (is_new) std::ranges::copy(catalog.apps.at(*name).required, std::back_inserter(pending));
   }
   return {found.begin(), found.end()};
+}
+
+auto invalid_app(const std::string& name, const std::string& problem) {
+  return failure(error_kind::invalid, "app_invalid", "the application \"" + name + "\" " + problem);
 }
 
 void assign_domains(app_catalog& catalog, const std::string& app_name) {
@@ -62,25 +55,30 @@ std::vector<domain> app_catalog::domains_for(const std::optional<app_names>& on)
   return choose_domains(extended, choice);
 }
 
-app_catalog built_in_catalog() {
-  app_catalog catalog{.domains = compiled_domains(),
-                      .protocols = *all_protocols(),
-                      .primary_service_protocols = payment_protocols(),
-                      .primary_service_double = &processor::simulated_service()};
-#define BV_APP(name, included)               \
-  catalog.apps.emplace(#name, apps::name()); \
-  if (included) catalog.available.emplace_back(#name);
-#include "actors/app_names.inc"
-#undef BV_APP
-  catalog.by_default = catalog.available = with_required(catalog, catalog.available);
-
-  for (const auto& [name, described] : catalog.apps) {
-    assign_domains(catalog, name);
-    for (const auto& protocol : described.protocols) catalog.protocols.emplace_back(protocol).apps = {name};
+result<void> app_catalog::add(const app_map& added, const app_names& offered) {
+  for (const auto& [name, described] : added) {
+    if (name.empty() || name == "none" ||
+        name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789_") != std::string::npos)
+      return invalid_app(name, "needs a name of lowercase letters, digits and underscores, other than \"none\"");
+    if (!apps.emplace(name, described).second)
+      return invalid_app(name, "is included already: choose another name, or omit it from -Dapps");
+    for (const auto& required : described.required)
+      if (!added.contains(required) && std::ranges::count(available, required) == 0)
+        return invalid_app(name, "requires the application \"" + required + "\", which this program does not have");
+    for (const auto& listed : described.domains)
+      if (std::ranges::count(domains, listed, &domain::name) != 1)
+        return invalid_app(name,
+                           "lists the domain \"" + listed + "\", but this program needs exactly one of that name");
   }
-  return catalog;
+  for (const auto& [name, described] : added) {
+    assign_domains(*this, name);
+    for (const auto& protocol : described.protocols) protocols.emplace_back(protocol).apps = {name};
+  }
+  for (auto* const names : {&available, &by_default}) {
+    std::ranges::copy(offered, std::back_inserter(*names));
+    *names = with_required(*this, *names);
+  }
+  return {};
 }
-
-domain_list all_domains() { return std::make_shared<const std::vector<domain>>(built_in_catalog().domains_for({})); }
 
 }  // namespace bv

@@ -2,6 +2,18 @@
 
 #include <algorithm>
 
+#include "actors/app_catalog.hpp"
+#include "actors/shared/payment_protocols.hpp"
+#include "actors/shared/processor/sim/simulated_service.hpp"
+#include "protocols/protocols.hpp"
+
+#define BV_APP(name, included) \
+  namespace bv::apps {         \
+  app name();                  \
+  }
+#include "actors/app_names.inc"
+#undef BV_APP
+
 #define BV_DOMAIN(name) \
   namespace bv::name {  \
   bv::domain domain();  \
@@ -43,5 +55,24 @@ std::vector<domain> compiled_domains() {
                            [](const domain& listed) { return std::ranges::find(released_order, listed.name); });
   return all;
 }
+
+app_catalog built_in_catalog() {
+  app_catalog catalog{.domains = compiled_domains(),
+                      .protocols = *all_protocols(),
+                      .primary_service_protocols = payment_protocols(),
+                      .primary_service_double = &processor::simulated_service()};
+  app_map compiled;
+  app_names offered;
+#define BV_APP(name, included)           \
+  compiled.emplace(#name, apps::name()); \
+  if (included) offered.emplace_back(#name);
+#include "actors/app_names.inc"
+#undef BV_APP
+  const auto added = catalog.add(compiled, offered);
+  BV_ASSERT(added.has_value(), "the included applications list only what is built");
+  return catalog;
+}
+
+domain_list all_domains() { return std::make_shared<const std::vector<domain>>(built_in_catalog().domains_for({})); }
 
 }  // namespace bv

@@ -92,8 +92,10 @@ endforeach
 
 # As in base/schema: a changed contract recompiles only the units that include it.
 app_contracts_made = custom_target(input: app_contracts + [contracts_made], output: 'contracts_made.h', command: touch_once)
+domain_lib = {}
 foreach library, described : app_libraries
-  domain_libs += static_library(library, app_contracts_made, kwargs: described)
+  domain_lib += {library: static_library(library, app_contracts_made, kwargs: described)}
+  domain_libs += domain_lib[library]
 endforeach
 # The domains link without the simulator and without protocols.
 app_domains_dep = declare_dependency(link_with: domain_libs, sources: app_contracts_made, dependencies: [platform_domains_dep, processor_dep])
@@ -112,5 +114,8 @@ commands_dep = declare_dependency(dependencies: commands_needs,
 
 configure_file(output: 'app_names.inc', input: 'names.inc.in', configuration: {'names': app_names})
 configure_file(output: 'domain_names.inc', input: 'names.inc.in', configuration: {'names': domain_names})
-apps_needs = [commands_dep, sim_dep]
-apps_lib = static_library('apps', platform_sim_sources, app_sources, 'app_catalog.cpp', 'domains.cpp', cpp_args: cold, dependencies: apps_needs)
+# Separate, so that a server links without the applications.
+app_catalog_dep = declare_dependency(dependencies: public_api_dep,
+  link_with: static_library('app_catalog', 'app_catalog.cpp', cpp_args: cold, dependencies: public_api_dep))
+apps_needs = [app_catalog_dep, commands_dep, sim_dep]
+apps_lib = static_library('apps', platform_sim_sources, app_sources, 'domains.cpp', cpp_args: cold, dependencies: apps_needs)

@@ -24,7 +24,7 @@ LAYERS = ["base", "base/schema", "storage", "runtime/replication", "runtime", "r
 # The public headers that are in a higher layer than their folder.
 PUBLIC_HEADER_LAYERS = {"include/bitvelocity/app.hpp": "include/bitvelocity/adapter",
                         "include/bitvelocity/command.hpp": "include/bitvelocity/adapter",
-                        "include/bitvelocity/accounts.hpp": "domains/identity", "include/bitvelocity/letters.hpp": "domains/notifications"}
+                        "include/bitvelocity/toolkit/accounts.hpp": "domains/identity", "include/bitvelocity/toolkit/letters.hpp": "domains/notifications"}
 # Beyond the ranks: pairs that the order alone would permit.
 FORBIDDEN_EDGES = [
     ("protocols/*", "sim", "a protocol runs without the simulator"),

@@ -100,6 +100,8 @@ def layer_of(name):
         return f"tests/{parts[0]}"
     if parts[0] == "actors" and "tests" in parts:
         return "tests/domains"
+    if parts == ["include", "bitvelocity", "toolkit"]:
+        return "include/bitvelocity"
     if parts[:2] in (["include", "bitvelocity"], ["tools", "server"], ["tools", "cli"], ["tools", "repl"]):
         return "/".join(parts[:3])
     inner = "/".join(parts[:2])

@@ -1,4 +1,4 @@
-#include "actors/app.hpp"
+#include <bitvelocity/app.hpp>
 
 #include "actors/devices/adapters/protocols.hpp"
 #include "actors/devices/cli/subcommands.hpp"

@@ -1,4 +1,4 @@
-#include "sagas/engine/domain.hpp"
+#include <bitvelocity/domain.hpp>
 
 #include "actors/devices/sagas/devices_sagas.hpp"
 #include "actors/devices/views/alerts.hpp"

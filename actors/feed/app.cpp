@@ -1,4 +1,4 @@
-#include "actors/app.hpp"
+#include <bitvelocity/app.hpp>
 
 namespace bv::apps {
 

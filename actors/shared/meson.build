@@ -6,5 +6,5 @@ subdir('soap')
 adapter_sources += files('payment_protocols.cpp')
 
 if 'shop' in compiled_apps
-  libraries = {'shared_domains': ['models', 'risk', 'providers', 'fraud', 'experiments']}
+  libraries = {'risk': ['models', 'risk'], 'shared_domains': ['providers', 'fraud', 'experiments']}
 endif

@@ -1,8 +1,7 @@
 #pragma once
 
+#include <bitvelocity/adapter/protocol.hpp>
 #include <vector>
-
-#include "protocols/edge/protocol.hpp"
 
 namespace bv {
 

@@ -1,4 +1,4 @@
-#include "actors/app.hpp"
+#include <bitvelocity/app.hpp>
 
 #include "actors/shop/cli/subcommands.hpp"
 #include "actors/shop/letters/reactions.hpp"

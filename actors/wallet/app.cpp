@@ -1,4 +1,5 @@
-#include "actors/app.hpp"
+#include <bitvelocity/app.hpp>
+
 #include "actors/wallet/cli/subcommands.hpp"
 
 namespace bv::apps {

@@ -1,11 +1,12 @@
+#include <bitvelocity/toolkit/money.hpp>
+#include <bitvelocity/toolkit/retention.hpp>
+
 #include "actors/wallet/contracts/account.hpp"
 #include "actors/wallet/payments.hpp"
 #include "actors/wallet/rules/wallet_limits.hpp"
 #include "actors/wallet/sagas/deliveries.hpp"
 #include "actors/wallet/sagas/payments_sagas.hpp"
 #include "actors/wallet/views/audit.hpp"
-#include "runtime/common/money.hpp"
-#include "runtime/log/retention.hpp"
 
 namespace bv::payments {
 namespace {

@@ -1,11 +1,11 @@
 #pragma once
 
+#include <bitvelocity/domain.hpp>
 #include <cstdint>
 #include <memory>
 
 #include "actors/payments_aggregates.hpp"
 #include "actors/wallet/rules/account_names.hpp"
-#include "sagas/engine/domain.hpp"
 
 namespace bv::payments {
 

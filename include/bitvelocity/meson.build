@@ -1,6 +1,6 @@
 parts = meson.project_version().split('.')
 public_headers = files(
-  'aggregate.hpp', 'calls.hpp', 'domain.hpp', 'happened.hpp', 'invariant.hpp', 'json.hpp', 'json_text.hpp',
+  'aggregate.hpp', 'app.hpp', 'calls.hpp', 'command.hpp', 'domain.hpp', 'happened.hpp', 'invariant.hpp', 'json.hpp', 'json_text.hpp',
   'memory_view.hpp', 'memory_workflow.hpp', 'mutation.hpp', 'parts.hpp', 'picture.hpp', 'program.hpp', 'rows.hpp',
   'saga.hpp', 'schedule.hpp', 'stamp.hpp', 'system_invariant.hpp', 'testing.hpp', 'text.hpp', 'view.hpp', 'workflow.hpp',
   'probe.hpp', 'window.hpp',
@@ -8,8 +8,21 @@ public_headers = files(
 public_headers += configure_file(input: 'version.hpp.in', output: 'version.hpp',
   configuration: {'version': meson.project_version(), 'number': parts[0].to_int() * 10000 + parts[1].to_int() * 100 + parts[2].to_int()})
 install_headers(public_headers, subdir: 'bitvelocity')
+foreach folder, names : {
+  'adapter': ['credentials', 'crypto', 'documents', 'http', 'http_client', 'log', 'mqtt', 'protocol'],
+  'simulation': ['checker', 'playbook', 'scenario', 'workload'],
+  'toolkit': ['accounts', 'basics', 'calendar', 'config', 'contract', 'csv', 'encoding', 'hosting', 'language', 'letters', 'listing',
+    'money', 'projection', 'retention', 'rules', 'service', 'strings'],
+}
+  foreach name : names
+    public_headers += files(folder / name + '.hpp')
+    install_headers(public_headers[-1], subdir: 'bitvelocity' / folder)
+  endforeach
+endforeach
+meson.add_install_script(find_program('../install_inner_headers.py'), get_option('includedir') / 'bitvelocity',
+  meson.project_source_root(), meson.project_build_root(), public_headers, install_tag: 'devel')
 
-# What they and generated code are made of, by folder. No promise goes with the headers.
+# The inner headers that version 0.3.0 installed, also for generated code. The script above adds the others.
 # base/result.hpp comes with the client library.
 inner = {
   'runtime/common': ['query_of.hpp'],

@@ -16,7 +16,7 @@ struct declared_tables;
 
 namespace bv::edge {
 
-struct outbound_service;  // protocols/edge/outbound.hpp
+struct outbound_service;  // protocols/edge/sagas/outbound.hpp
 
 /// A way into the node: all that a node has to know of it, said in one place (docs/internals/adding-a-protocol.md).
 struct protocol {

@@ -33,6 +33,30 @@ TEST_CASE("applications: in no combination does a domain follow a type of an app
   }
 }
 
+TEST_CASE("applications: an added application hosts its domain and switches on what it requires") {
+  app_catalog catalog{.domains = {domain("cards"), domain("mail")}};
+  REQUIRE(catalog.add({{"loyalty", {.required = {"mailer"}, .domains = {"cards"}}}, {"mailer", {.domains = {"mail"}}}},
+                      {"loyalty"}));
+  CHECK(catalog.by_default == app_names{"loyalty", "mailer"});
+  CHECK(catalog.domains_for({}).size() == 2);
+  const auto hosted = catalog.domains_for(app_names{"mailer"});
+  REQUIRE(hosted.size() == 1);
+  CHECK(hosted.front().name == "mail");
+}
+
+TEST_CASE("applications: an invalid application is rejected with the cause") {
+  const auto problem = [](const std::string& name, const app& described) {
+    app_catalog catalog{.apps = {{"taken", {}}}};
+    const auto added = catalog.add({{name, described}}, {name});
+    return added ? std::string() : added.error().message;
+  };
+  for (const auto* name : {"", "none", "a,b", "Shop"})
+    CHECK(problem(name, {}).find("needs a name") != std::string::npos);
+  CHECK(problem("taken", {}).find("included already") != std::string::npos);
+  CHECK(problem("club", {.required = {"absent"}}).find("requires the application \"absent\"") != std::string::npos);
+  CHECK(problem("club", {.domains = {"absent"}}).find("lists the domain \"absent\"") != std::string::npos);
+}
+
 TEST_CASE("applications: the bare runtime has only types with the reserved prefix") {
   const auto hosted = built_in_catalog().domains_for(app_names());
   for (const auto& part : hosted)

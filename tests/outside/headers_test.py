@@ -7,14 +7,15 @@ from author import AuthorTest
 
 GOLDEN = Path(__file__).resolve().parent / "golden"
 FLAGS = "-std=c++20 $(pkg-config --cflags bitvelocity)"
-OPTIONAL_LIBRARIES = {"caf_gateway.hpp": "/caf/", "json.hpp": "/boost/"}  # the only headers that may include them
+OPTIONAL_LIBRARIES = {"caf_gateway.hpp": "/caf/"}  # the only headers that may include them
+OPTIONAL_LIBRARIES |= dict.fromkeys(["json.hpp", "command.hpp", "credentials.hpp", "documents.hpp"], "/boost/")
 OF_GENERATED_CODE = ["base/schema/contract_builder.hpp", "base/schema/message.hpp", "base/schema/common.wire.hpp", "base/schema/bv.capnp.h"]
 
 
 class headers_test(AuthorTest):
     def test_each_compiles_alone_and_nothing_of_the_inner_libraries_is_in_them(self) -> None:
         home = next(self.folder.rglob("include/bitvelocity"))
-        public = sorted(home.glob("*.hpp"))
+        public = sorted(path for folder in ("", "adapter", "simulation", "toolkit") for path in (home / folder).glob("*.hpp"))
         self.assertIn("aggregate.hpp", [path.name for path in public])
         reached = set()
         for header in [*public, *(home / name for name in OF_GENERATED_CODE)]:

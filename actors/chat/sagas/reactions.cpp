@@ -6,14 +6,14 @@
 #include <bitvelocity/rows.hpp>
 #include <bitvelocity/saga.hpp>
 #include <bitvelocity/text.hpp>
+#include <bitvelocity/toolkit/accounts.hpp>
+#include <bitvelocity/toolkit/letters.hpp>
 #include <string>
 #include <vector>
 
 #include "actors/chat/chat.hpp"
 #include "actors/chat/contracts/room.hpp"
 #include "actors/chat/contracts/user.hpp"
-#include "protocols/identity/contracts/person.hpp"
-#include "protocols/notifications/domain/contracts/letter.hpp"
 
 namespace bv::chat {
 namespace {

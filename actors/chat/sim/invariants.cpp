@@ -1,6 +1,7 @@
 #include "actors/chat/sim/invariants.hpp"
 
 #include <bitvelocity/system_invariant.hpp>
+#include <bitvelocity/toolkit/letters.hpp>
 #include <map>
 #include <set>
 #include <string>
@@ -8,7 +9,6 @@
 
 #include "actors/chat/chat.hpp"
 #include "actors/chat/sim/reference.hpp"
-#include "protocols/notifications/domain/contracts/letter.hpp"
 
 namespace bv::chat {
 namespace {

@@ -1,9 +1,8 @@
 #pragma once
 
 #include <bitvelocity/invariant.hpp>
+#include <bitvelocity/simulation/playbook.hpp>
 #include <vector>
-
-#include "sim/hunt/mutants.hpp"
 
 namespace bv::chat {
 

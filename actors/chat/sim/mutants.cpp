@@ -1,4 +1,4 @@
-#include "sim/hunt/mutants.hpp"
+#include <bitvelocity/simulation/playbook.hpp>
 
 #include "actors/chat/sim/invariants.hpp"
 

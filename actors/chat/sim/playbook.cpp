@@ -1,6 +1,7 @@
+#include <bitvelocity/simulation/playbook.hpp>
+
 #include "actors/chat/sim/invariants.hpp"
 #include "actors/chat_simulation.hpp"
-#include "sim/plan/public_playbook.hpp"
 
 namespace bv::chat {
 

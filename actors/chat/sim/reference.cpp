@@ -3,10 +3,10 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <bitvelocity/simulation/checker.hpp>
 #include <cstdint>
 
 #include "actors/chat/contracts/bv_chat.hpp"
-#include "sim/checkers/read_events.hpp"
 
 namespace bv::chat {
 namespace {

@@ -1,5 +1,6 @@
 // The chat read model: its definition, and the event handlers for rooms, members and profiles. keys.hpp lists the rows.
 
+#include <bitvelocity/toolkit/accounts.hpp>
 #include <bitvelocity/view.hpp>
 #include <string>
 #include <vector>
@@ -9,7 +10,6 @@
 #include "actors/chat/views/keys.hpp"
 #include "actors/chat/views/message_rows.hpp"
 #include "actors/chat/views/queries.hpp"
-#include "protocols/identity/contracts/person.hpp"
 
 namespace bv::chat {
 namespace {

@@ -1,14 +1,14 @@
 #include "actors/devices/adapters/credential_routes.hpp"
 
+#include <bitvelocity/adapter/crypto.hpp>
+#include <bitvelocity/adapter/documents.hpp>
+#include <bitvelocity/adapter/protocol.hpp>
+#include <bitvelocity/toolkit/encoding.hpp>
+
 #include "actors/devices/adapters/device_secrets.hpp"
 #include "actors/devices/contracts/device.hpp"
 #include "actors/devices/contracts/device_principal.hpp"
 #include "actors/devices/contracts/group.hpp"
-#include "base/sha256.hpp"
-#include "protocols/access/crypto/json_members.hpp"
-#include "protocols/access/crypto/symmetric.hpp"
-#include "protocols/edge/ids.hpp"
-#include "protocols/edge/principal.hpp"
 
 namespace bv::devices {
 namespace {

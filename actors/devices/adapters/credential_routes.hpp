@@ -1,7 +1,7 @@
 #pragma once
 
-#include "protocols/edge/door/guard.hpp"
-#include "protocols/http/route_table.hpp"
+#include <bitvelocity/adapter/http.hpp>
+#include <bitvelocity/adapter/protocol.hpp>
 
 namespace bv::devices {
 

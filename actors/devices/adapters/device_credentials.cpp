@@ -5,19 +5,18 @@
 #include <openssl/x509v3.h>
 
 #include <algorithm>
+#include <bitvelocity/adapter/credentials.hpp>
+#include <bitvelocity/adapter/crypto.hpp>
+#include <bitvelocity/adapter/protocol.hpp>
+#include <bitvelocity/aggregate.hpp>
+#include <bitvelocity/toolkit/basics.hpp>
+#include <bitvelocity/toolkit/projection.hpp>
 #include <ctime>
 
 #include "actors/devices/adapters/device_secrets.hpp"
 #include "actors/devices/contracts/device.hpp"
 #include "actors/devices/contracts/device_principal.hpp"
 #include "actors/devices/contracts/group.hpp"
-#include "base/assert.hpp"
-#include "protocols/access/callers/standing.hpp"
-#include "protocols/access/crypto/symmetric.hpp"
-#include "protocols/edge/principal.hpp"
-#include "protocols/tls/client_identity.hpp"
-#include "runtime/log/interest_in.hpp"
-#include "runtime/refusal.hpp"
 
 namespace bv::access {
 namespace {

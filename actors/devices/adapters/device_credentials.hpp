@@ -1,6 +1,6 @@
 #pragma once
 
-#include "protocols/access/callers/credential_source.hpp"
+#include <bitvelocity/adapter/credentials.hpp>
 
 namespace bv::access {
 

@@ -1,9 +1,7 @@
 #include "actors/devices/adapters/device_secrets.hpp"
 
-#include "base/base64url.hpp"
-#include "base/entity_key.hpp"
-#include "base/hash.hpp"
-#include "base/sha256.hpp"
+#include <bitvelocity/toolkit/basics.hpp>
+#include <bitvelocity/toolkit/encoding.hpp>
 
 namespace bv::access {
 

@@ -1,13 +1,14 @@
+#include <bitvelocity/adapter/credentials.hpp>
+#include <bitvelocity/adapter/http.hpp>
+#include <bitvelocity/adapter/mqtt.hpp>
+#include <bitvelocity/adapter/protocol.hpp>
+
 #include "actors/devices/adapters/credential_routes.hpp"
 #include "actors/devices/adapters/device_credentials.hpp"
 #include "actors/devices/adapters/protocols.hpp"
 #include "actors/devices/adapters/twin_topics.hpp"
 #include "actors/devices/contracts/device.hpp"
 #include "actors/devices/contracts/device_principal.hpp"
-#include "protocols/access/config/settings.hpp"
-#include "protocols/edge/door/door.hpp"
-#include "protocols/http/places.hpp"
-#include "protocols/mqtt/extensions.hpp"
 
 namespace bv::devices {
 namespace {

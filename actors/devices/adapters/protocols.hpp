@@ -1,6 +1,6 @@
 #pragma once
 
-#include "protocols/edge/protocol.hpp"
+#include <bitvelocity/adapter/protocol.hpp>
 
 namespace bv::devices {
 /// Device credentials with their routes, and twins over MQTT.

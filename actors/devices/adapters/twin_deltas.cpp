@@ -1,14 +1,14 @@
 // One thread per node follows the changes of desired states. A change only marks its subscribers: each then reads the
 // twin with its own permissions. A subscriber has at most one read per device waiting, so quick changes are merged.
+#include <bitvelocity/adapter/log.hpp>
+#include <bitvelocity/adapter/mqtt.hpp>
+#include <bitvelocity/toolkit/projection.hpp>
 #include <deque>
 #include <map>
 
 #include "actors/devices/adapters/twin_topics.hpp"
 #include "actors/devices/contracts/device.hpp"
 #include "actors/devices/contracts/fleet.hpp"
-#include "protocols/mqtt/domain/packets/topics.hpp"
-#include "runtime/log/interest_in.hpp"
-#include "runtime/log/log_thread.hpp"
 
 namespace bv::mqtt {
 namespace {

@@ -1,11 +1,11 @@
 // Patches do not commute, and the gateway keeps no order among commands in flight. So a caller's patches to one device
 // are sent one after the other.
+#include <bitvelocity/adapter/mqtt.hpp>
 #include <deque>
 #include <map>
 
 #include "actors/devices/adapters/twin_topics.hpp"
 #include "actors/devices/contracts/device.hpp"
-#include "protocols/mqtt/domain/packets/topics.hpp"
 
 namespace bv::mqtt {
 namespace {

@@ -1,7 +1,7 @@
 #pragma once
 
-#include "protocols/edge/door/door.hpp"
-#include "protocols/mqtt/topic_service.hpp"
+#include <bitvelocity/adapter/mqtt.hpp>
+#include <bitvelocity/adapter/protocol.hpp>
 
 /// The services behind `devices/ID/twin/reported` and `devices/ID/twin/desired`. They need the domain `devices`.
 namespace bv::mqtt {

@@ -1,10 +1,10 @@
 #include <bitvelocity/command.hpp>
+#include <bitvelocity/toolkit/config.hpp>
 #include <memory>
 
 #include "actors/devices/cli/simulated_device.hpp"
 #include "actors/devices/cli/simulation.hpp"
 #include "actors/devices/cli/subcommands.hpp"
-#include "base/config/texts.hpp"
 
 namespace bv::tools {
 namespace {

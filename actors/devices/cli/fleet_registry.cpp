@@ -1,10 +1,9 @@
 #include "actors/devices/cli/fleet_registry.hpp"
 
 #include <algorithm>
+#include <bitvelocity/adapter/documents.hpp>
 #include <chrono>
 #include <set>
-
-#include "protocols/access/crypto/json_members.hpp"
 
 namespace bv::tools::devices {
 namespace {

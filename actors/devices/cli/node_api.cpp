@@ -1,9 +1,8 @@
 #include "actors/devices/cli/node_api.hpp"
 
 #include <algorithm>
+#include <bitvelocity/adapter/documents.hpp>
 #include <utility>
-
-#include "protocols/access/crypto/json_members.hpp"
 
 namespace bv::tools::devices {
 namespace {

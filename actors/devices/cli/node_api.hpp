@@ -1,15 +1,14 @@
 #pragma once
 
+#include <bitvelocity/adapter/http_client.hpp>
 #include <bitvelocity/command.hpp>
+#include <bitvelocity/toolkit/basics.hpp>
 #include <boost/json/object.hpp>
 #include <chrono>
 #include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
-
-#include "base/result.hpp"
-#include "protocols/http_client/connection.hpp"
 
 namespace bv::tools::devices {
 

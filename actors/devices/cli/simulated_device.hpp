@@ -1,13 +1,12 @@
 #pragma once
 
+#include <bitvelocity/toolkit/basics.hpp>
+#include <bitvelocity/toolkit/rules.hpp>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <string>
 #include <string_view>
-
-#include "base/time.hpp"
-#include "runtime/random.hpp"
 
 namespace bv::tools::devices {
 

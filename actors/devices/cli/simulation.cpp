@@ -5,13 +5,13 @@
 #include "actors/devices/cli/simulation.hpp"
 
 #include <algorithm>
+#include <bitvelocity/adapter/documents.hpp>
 #include <chrono>
 #include <cmath>
 #include <set>
 #include <vector>
 
 #include "actors/devices/cli/fleet_registry.hpp"
-#include "protocols/access/crypto/json_members.hpp"
 
 namespace bv::tools::devices {
 namespace {

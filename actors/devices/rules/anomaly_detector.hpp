@@ -1,10 +1,9 @@
 #pragma once
 
 #include <array>
+#include <bitvelocity/toolkit/basics.hpp>
 #include <cstddef>
 #include <cstdint>
-
-#include "base/bytes.hpp"
 
 namespace bv::devices {
 

@@ -1,13 +1,13 @@
 #include "actors/devices/contracts/device.hpp"
 
 #include <algorithm>
+#include <bitvelocity/mutation.hpp>
+#include <bitvelocity/toolkit/rules.hpp>
 
 #include "actors/devices/contracts/device_principal.hpp"
 #include "actors/devices/rules/twin_document.hpp"
 #include "actors/devices/views/registry.hpp"
 #include "actors/devices_aggregates.hpp"
-#include "base/mutation.hpp"
-#include "runtime/common/rolling_upgrade.hpp"
 
 namespace bv::devices::device {
 namespace {

@@ -7,12 +7,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <bitvelocity/mutation.hpp>
+#include <bitvelocity/toolkit/encoding.hpp>
 #include <cmath>
 #include <span>
 
 #include "actors/devices/rules/anomaly_detector.hpp"
-#include "base/hash.hpp"
-#include "base/mutation.hpp"
 
 namespace bv::devices::monitor {
 namespace {

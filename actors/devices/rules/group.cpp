@@ -1,10 +1,11 @@
 #include "actors/devices/contracts/group.hpp"
 
+#include <bitvelocity/toolkit/csv.hpp>
+#include <bitvelocity/toolkit/rules.hpp>
+
 #include "actors/devices/contracts/device_principal.hpp"
 #include "actors/devices/views/registry.hpp"
 #include "actors/devices_aggregates.hpp"
-#include "base/text/byte_order_mark.hpp"
-#include "runtime/common/rolling_upgrade.hpp"
 
 namespace bv::devices::group {
 namespace {

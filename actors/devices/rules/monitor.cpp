@@ -1,12 +1,12 @@
 #include "actors/devices/contracts/monitor.hpp"
 
 #include <algorithm>
+#include <bitvelocity/mutation.hpp>
 #include <iterator>
 
 #include "actors/devices/rules/anomaly_detector.hpp"
 #include "actors/devices/rules/evaluation.hpp"
 #include "actors/devices_aggregates.hpp"
-#include "base/mutation.hpp"
 
 namespace bv::devices::monitor {
 namespace {

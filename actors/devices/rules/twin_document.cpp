@@ -1,11 +1,9 @@
 #include "actors/devices/rules/twin_document.hpp"
 
 #include <array>
+#include <bitvelocity/toolkit/contract.hpp>
 #include <charconv>
 #include <cmath>
-
-#include "base/schema/json/json.hpp"
-#include "base/schema/json/json_tape.hpp"
 
 namespace bv::devices {
 namespace {

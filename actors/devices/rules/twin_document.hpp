@@ -1,11 +1,10 @@
 #pragma once
 
+#include <bitvelocity/toolkit/basics.hpp>
 #include <cstddef>
 #include <map>
 #include <string>
 #include <string_view>
-
-#include "base/result.hpp"
 
 namespace bv::devices {
 

@@ -1,9 +1,8 @@
 #pragma once
 
+#include <bitvelocity/saga.hpp>
 #include <memory>
 #include <vector>
-
-#include "sagas/engine/reaction.hpp"
 
 namespace bv::devices {
 

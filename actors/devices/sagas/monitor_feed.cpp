@@ -7,14 +7,14 @@
 // No failure is reported to the subscription: its retries would let a device's later points overtake earlier ones.
 
 #include <algorithm>
+#include <bitvelocity/aggregate.hpp>
+#include <bitvelocity/mutation.hpp>
 #include <deque>
 
 #include "actors/devices/rules/evaluation.hpp"
 #include "actors/devices/sagas/devices_sagas.hpp"
 #include "actors/devices/sagas/round.hpp"
 #include "actors/devices/views/registry.hpp"
-#include "base/mutation.hpp"
-#include "runtime/refusal.hpp"
 
 namespace bv::devices {
 namespace {

@@ -1,8 +1,9 @@
+#include <bitvelocity/toolkit/letters.hpp>
+#include <bitvelocity/toolkit/strings.hpp>
+
 #include "actors/devices/contracts/monitor.hpp"
 #include "actors/devices/sagas/devices_sagas.hpp"
 #include "actors/shop/commerce/contracts/inventory.hpp"
-#include "protocols/notifications/domain/contracts/letter.hpp"
-#include "runtime/common/text.hpp"
 
 namespace bv::devices {
 namespace {

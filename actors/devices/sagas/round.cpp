@@ -1,13 +1,13 @@
 #include "actors/devices/sagas/round.hpp"
 
 #include <algorithm>
+#include <bitvelocity/toolkit/projection.hpp>
 
 #include "actors/devices/contracts/device.hpp"
 #include "actors/devices/rules/evaluation.hpp"
 #include "actors/devices/telemetry/contracts/partition.hpp"
 #include "actors/devices/telemetry/contracts/points.hpp"
 #include "actors/devices/views/registry.hpp"
-#include "runtime/log/interest_in.hpp"
 
 namespace bv::devices {
 namespace {

@@ -1,12 +1,12 @@
 #pragma once
 
+#include <bitvelocity/toolkit/projection.hpp>
 #include <map>
 #include <set>
 #include <string>
 #include <vector>
 
 #include "actors/devices/contracts/monitor.hpp"
-#include "runtime/log/projection.hpp"
 
 namespace bv::devices {
 

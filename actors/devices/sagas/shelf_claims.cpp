@@ -2,11 +2,12 @@
 // read the registry, and would send commands for the SKUs of every shop. The commands follow the order's current state
 // and only lower claims, so they need neither IDs nor an order.
 
+#include <bitvelocity/toolkit/projection.hpp>
+
 #include "actors/devices/sagas/devices_sagas.hpp"
 #include "actors/devices/views/registry.hpp"
 #include "actors/shop/commerce/contracts/inventory.hpp"
 #include "actors/shop/commerce/rules/order_refunds.hpp"
-#include "runtime/log/interest_in.hpp"
 
 namespace bv::devices {
 namespace {

@@ -2,12 +2,11 @@
 // must be open.
 
 #include <algorithm>
+#include <bitvelocity/simulation/checker.hpp>
 
 #include "actors/devices/contracts/alert.hpp"
 #include "actors/devices/sim/fleet_book.hpp"
 #include "actors/devices/sim/simulation.hpp"
-#include "sim/checkers/invariant.hpp"
-#include "sim/checkers/read_events.hpp"
 
 namespace bv::devices {
 namespace {

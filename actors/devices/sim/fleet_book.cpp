@@ -1,11 +1,11 @@
 #include "actors/devices/sim/fleet_book.hpp"
 
 #include <algorithm>
+#include <bitvelocity/simulation/checker.hpp>
 
 #include "actors/devices/contracts/device.hpp"
 #include "actors/devices/telemetry/contracts/batch.hpp"
 #include "actors/devices/telemetry/contracts/partition.hpp"
-#include "sim/checkers/read_events.hpp"
 
 namespace bv::devices {
 namespace {

@@ -1,13 +1,13 @@
 #pragma once
 
+#include <bitvelocity/simulation/checker.hpp>
+#include <bitvelocity/simulation/playbook.hpp>
 #include <map>
 #include <optional>
 #include <string>
 
 #include "actors/devices/contracts/alert_rule.hpp"
 #include "actors/devices/contracts/shelf.hpp"
-#include "sim/observe/observation.hpp"
-#include "sim/plan/plan.hpp"
 
 namespace bv::devices {
 

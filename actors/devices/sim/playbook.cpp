@@ -1,6 +1,7 @@
+#include <bitvelocity/simulation/playbook.hpp>
+
 #include "actors/devices/sim/simulation.hpp"
 #include "actors/devices_simulation.hpp"
-#include "sim/hunt/mutants.hpp"
 
 namespace bv::devices {
 

@@ -2,13 +2,13 @@
 // late ones, whose values must have no effect. Its last message is always a late point.
 
 #include <algorithm>
+#include <bitvelocity/aggregate.hpp>
+#include <bitvelocity/simulation/playbook.hpp>
+#include <bitvelocity/simulation/workload.hpp>
 
 #include "actors/devices/sim/simulation.hpp"
 #include "actors/devices/telemetry/contracts/batch.hpp"
 #include "actors/devices/telemetry/contracts/partition.hpp"
-#include "runtime/refusal.hpp"
-#include "sim/plan/lots.hpp"
-#include "sim/run/workload.hpp"
 
 namespace bv::devices {
 namespace {

@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <bitvelocity/simulation/checker.hpp>
 #include <cmath>
 #include <set>
 
@@ -7,8 +8,6 @@
 #include "actors/devices/sim/simulation.hpp"
 #include "actors/shop/commerce/contracts/inventory.hpp"
 #include "actors/shop/commerce/contracts/order.hpp"
-#include "sim/checkers/invariant.hpp"
-#include "sim/checkers/read_events.hpp"
 
 namespace bv::devices {
 namespace {

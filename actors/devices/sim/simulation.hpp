@@ -1,8 +1,7 @@
 #pragma once
 
+#include <bitvelocity/simulation/playbook.hpp>
 #include <memory>
-
-#include "sim/plan/playbook.hpp"
 
 namespace bv::devices {
 

@@ -1,9 +1,8 @@
+#include <bitvelocity/simulation/checker.hpp>
 #include <map>
 
 #include "actors/devices/contracts/device.hpp"
 #include "actors/devices/sim/simulation.hpp"
-#include "sim/checkers/invariant.hpp"
-#include "sim/checkers/read_events.hpp"
 
 namespace bv::devices {
 namespace {

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "sagas/engine/domain.hpp"
+#include <bitvelocity/domain.hpp>
 
 /// The series store for device telemetry (docs/apps/telemetry.md).
 namespace bv::telemetry {

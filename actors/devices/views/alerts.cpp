@@ -7,10 +7,10 @@
 
 #include "actors/devices/views/alerts.hpp"
 
+#include <bitvelocity/toolkit/listing.hpp>
+#include <bitvelocity/toolkit/projection.hpp>
+
 #include "actors/devices/contracts/fleet.hpp"
-#include "runtime/common/listing.hpp"
-#include "runtime/common/rows.hpp"
-#include "runtime/log/interest_in.hpp"
 
 namespace bv::devices {
 namespace {

@@ -1,14 +1,13 @@
 #include "actors/devices/views/lists.hpp"
 
 #include <algorithm>
+#include <bitvelocity/toolkit/listing.hpp>
+#include <bitvelocity/toolkit/projection.hpp>
+#include <bitvelocity/toolkit/strings.hpp>
 
 #include "actors/devices/contracts/fleet.hpp"
 #include "actors/devices/views/alerts.hpp"
 #include "actors/devices/views/registry.hpp"
-#include "base/text/split.hpp"
-#include "runtime/common/listing.hpp"
-#include "runtime/common/rows.hpp"
-#include "runtime/common/text.hpp"
 
 namespace bv::devices {
 namespace {

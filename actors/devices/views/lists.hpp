@@ -1,6 +1,6 @@
 #pragma once
 
-#include "runtime/common/query_of.hpp"
+#include <bitvelocity/toolkit/projection.hpp>
 
 /// The queries of the registry.
 namespace bv::devices {

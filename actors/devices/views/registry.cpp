@@ -1,13 +1,12 @@
 #include "actors/devices/views/registry.hpp"
 
 #include <algorithm>
+#include <bitvelocity/toolkit/listing.hpp>
+#include <bitvelocity/toolkit/projection.hpp>
 
 #include "actors/devices/contracts/device.hpp"
 #include "actors/devices/contracts/fleet.hpp"
 #include "actors/devices/contracts/group.hpp"
-#include "runtime/common/listing.hpp"
-#include "runtime/common/rows.hpp"
-#include "runtime/log/interest_in.hpp"
 
 namespace bv::devices {
 namespace {

@@ -1,12 +1,12 @@
 #pragma once
 
+#include <bitvelocity/aggregate.hpp>
+#include <bitvelocity/toolkit/projection.hpp>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "actors/devices/contracts/monitor.hpp"
-#include "runtime/entities/aggregate.hpp"
-#include "runtime/log/projection.hpp"
 
 namespace bv::devices {
 

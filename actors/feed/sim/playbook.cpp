@@ -1,6 +1,7 @@
 // The feed's invariants. The platform's `read_models_follow` checks that every node has the rows that the
 // events give, so the invariants here query a copy of the read model.
 #include <algorithm>
+#include <bitvelocity/simulation/playbook.hpp>
 #include <bitvelocity/system_invariant.hpp>
 
 #include "actors/feed/contracts/author.hpp"
@@ -8,7 +9,6 @@
 #include "actors/feed/sim/reference_feed.hpp"
 #include "actors/feed/views/read_model.hpp"
 #include "actors/feed_simulation.hpp"
-#include "sim/plan/public_playbook.hpp"
 
 namespace bv::feed {
 namespace {

@@ -2,9 +2,8 @@
 
 #include <algorithm>
 #include <bitvelocity/stamp.hpp>
+#include <bitvelocity/toolkit/basics.hpp>
 #include <cmath>
-
-#include "base/overloaded.hpp"
 
 #include "actors/feed/views/word_filter.hpp"
 

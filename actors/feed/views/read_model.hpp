@@ -1,6 +1,7 @@
 // The feed's one read model: its event handlers and its queries.
 #pragma once
 
+#include <bitvelocity/toolkit/accounts.hpp>
 #include <bitvelocity/view.hpp>
 
 #include "actors/feed/contracts/bv_feed.hpp"
@@ -9,7 +10,6 @@
 #include "actors/feed/views/timeline.hpp"
 #include "actors/shop/commerce/contracts/product.hpp"
 #include "actors/shop/commerce/contracts/sale.hpp"
-#include "protocols/identity/contracts/person.hpp"
 
 namespace bv::feed {
 

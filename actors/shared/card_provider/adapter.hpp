@@ -1,10 +1,9 @@
 #pragma once
 
+#include <bitvelocity/toolkit/service.hpp>
 #include <memory>
 #include <string>
 #include <vector>
-
-#include "sagas/engine/resilience/downstream.hpp"
 
 namespace bv::card_provider {
 

@@ -1,10 +1,10 @@
 #include "actors/shared/card_provider/key_probe.hpp"
 
 #include <algorithm>
+#include <bitvelocity/toolkit/service.hpp>
 #include <chrono>
 
 #include <random>
-#include "base/backoff.hpp"
 
 namespace bv::card_provider {
 namespace {

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <bitvelocity/toolkit/basics.hpp>
 #include <chrono>
 #include <functional>
 #include <map>
@@ -7,8 +8,6 @@
 #include <string>
 #include <utility>
 #include <vector>
-
-#include "base/result.hpp"
 
 namespace bv::card_provider {
 

@@ -1,11 +1,11 @@
 #include "actors/shared/card_provider/payments_protocol.hpp"
 
+#include <bitvelocity/adapter/credentials.hpp>
 #include <functional>
 #include <utility>
 
 #include "actors/shared/processor/calls.hpp"
 #include "actors/shared/processor/mock.hpp"
-#include "protocols/access/config/settings.hpp"
 
 namespace bv::card_provider {
 namespace {

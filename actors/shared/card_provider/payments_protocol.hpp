@@ -3,11 +3,10 @@
 // node from starting, so this applies only to data directories that were created with the file `payments-guarded`.
 #pragma once
 
+#include <bitvelocity/adapter/protocol.hpp>
 #include <memory>
 
 #include "actors/shared/card_provider/adapter.hpp"
-#include "protocols/edge/outbound.hpp"
-#include "protocols/edge/protocol.hpp"
 
 namespace bv::card_provider {
 

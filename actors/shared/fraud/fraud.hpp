@@ -1,7 +1,7 @@
 // The parts of the fraud domain.
 #pragma once
 
-#include "sagas/engine/domain.hpp"
+#include <bitvelocity/domain.hpp>
 
 namespace bv::fraud {
 

@@ -1,6 +1,6 @@
 #include "actors/shared/processor/authorization.hpp"
 
-#include "base/hash.hpp"
+#include <bitvelocity/toolkit/encoding.hpp>
 
 namespace bv::processor {
 namespace {

@@ -1,13 +1,12 @@
 #pragma once
 
+#include <bitvelocity/toolkit/basics.hpp>
+#include <bitvelocity/toolkit/money.hpp>
+#include <bitvelocity/toolkit/service.hpp>
 #include <chrono>
 #include <cstdint>
 #include <string>
 #include <string_view>
-
-#include "base/time.hpp"
-#include "runtime/common/money.hpp"
-#include "sagas/engine/resilience/mock_options.hpp"
 
 namespace bv::processor {
 

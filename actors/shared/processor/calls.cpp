@@ -1,6 +1,6 @@
 #include "actors/shared/processor/calls.hpp"
 
-#include "base/assert.hpp"
+#include <bitvelocity/toolkit/basics.hpp>
 
 namespace bv::processor {
 

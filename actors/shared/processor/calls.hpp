@@ -1,6 +1,8 @@
 // The seam between sagas and whoever moves money (docs/apps/payment-providers.md).
 #pragma once
 
+#include <bitvelocity/saga.hpp>
+#include <bitvelocity/toolkit/service.hpp>
 #include <chrono>
 #include <cstddef>
 #include <string>
@@ -9,8 +11,6 @@
 
 #include "actors/shared/processor/contracts/payment_processor.hpp"
 #include "actors/shared/processor/payment_page.hpp"
-#include "sagas/engine/call.hpp"
-#include "sagas/engine/resilience/retry.hpp"
 
 namespace bv::processor {
 

@@ -1,12 +1,12 @@
 #include "actors/shared/processor/mock.hpp"
 
 #include <algorithm>
+#include <bitvelocity/aggregate.hpp>
+#include <bitvelocity/mutation.hpp>
 #include <limits>
 #include <utility>
 
 #include "actors/shared/processor/calls.hpp"
-#include "base/mutation.hpp"
-#include "runtime/refusal.hpp"
 
 namespace bv::processor {
 namespace {

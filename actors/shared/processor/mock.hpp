@@ -1,5 +1,7 @@
 #pragma once
 
+#include <bitvelocity/toolkit/config.hpp>
+#include <bitvelocity/toolkit/service.hpp>
 #include <cstdint>
 #include <deque>
 #include <map>
@@ -8,9 +10,6 @@
 
 #include "actors/shared/processor/authorization.hpp"
 #include "actors/shared/processor/contracts/payment_processor.hpp"
-#include "base/config/table.hpp"
-#include "sagas/engine/resilience/downstream.hpp"
-#include "sagas/engine/resilience/guarded.hpp"
 
 namespace bv::processor {
 

@@ -1,9 +1,8 @@
 // How long a provider's payment page lasts, for orders and top-ups.
 #pragma once
 
+#include <bitvelocity/toolkit/basics.hpp>
 #include <chrono>
-
-#include "base/time.hpp"
 
 namespace bv::common {
 

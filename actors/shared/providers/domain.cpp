@@ -1,4 +1,4 @@
-#include "sagas/engine/domain.hpp"
+#include <bitvelocity/domain.hpp>
 
 #include "actors/providers_aggregates.hpp"
 #include "actors/shared/processor/calls.hpp"

@@ -1,11 +1,10 @@
 #pragma once
 
+#include <bitvelocity/aggregate.hpp>
+#include <bitvelocity/toolkit/projection.hpp>
 #include <memory>
 #include <string>
 #include <string_view>
-
-#include "runtime/common/query_of.hpp"
-#include "runtime/entities/aggregate.hpp"
 
 namespace bv::providers {
 

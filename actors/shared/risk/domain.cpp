@@ -1,4 +1,4 @@
-#include "sagas/engine/domain.hpp"
+#include <bitvelocity/domain.hpp>
 
 #include "actors/risk_aggregates.hpp"
 

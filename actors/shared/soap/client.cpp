@@ -7,14 +7,14 @@
 // A saga that gives up after an error sends Reverse itself.
 #include "actors/shared/soap/client.hpp"
 
+#include <bitvelocity/toolkit/contract.hpp>
+#include <bitvelocity/toolkit/encoding.hpp>
+#include <bitvelocity/toolkit/strings.hpp>
 #include <utility>
 
 #include "actors/shared/processor/charge_back.hpp"
 #include "actors/shared/soap/contract.hpp"
 #include "actors/shared/soap/faults.hpp"
-#include "base/schema/validation.hpp"
-#include "base/sha256.hpp"
-#include "runtime/common/text.hpp"
 
 namespace bv::soap {
 namespace {

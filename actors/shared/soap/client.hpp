@@ -1,5 +1,7 @@
 #pragma once
 
+#include <bitvelocity/adapter/http_client.hpp>
+#include <bitvelocity/toolkit/service.hpp>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -9,9 +11,6 @@
 #include "actors/shared/card_provider/key_status.hpp"
 #include "actors/shared/processor/contracts/payment_processor.hpp"
 #include "actors/shared/soap/settings.hpp"
-#include "protocols/http_client/connection.hpp"
-#include "sagas/engine/resilience/downstream.hpp"
-#include "sagas/engine/resilience/guarded.hpp"
 
 namespace bv::soap {
 

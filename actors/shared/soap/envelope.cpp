@@ -1,12 +1,10 @@
 #include "actors/shared/soap/envelope.hpp"
 
 #include <algorithm>
+#include <bitvelocity/adapter/http.hpp>
+#include <bitvelocity/toolkit/strings.hpp>
 #include <cctype>
 #include <utility>
-
-#include "base/text/split.hpp"
-#include "protocols/http/core/field_list.hpp"
-#include "protocols/http/core/message.hpp"
 
 namespace bv::soap {
 namespace {

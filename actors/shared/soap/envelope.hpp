@@ -1,14 +1,13 @@
 // Envelopes and faults of SOAP 1.1 (W3C Note, sections 4 and 6) and SOAP 1.2 (Part 1, section 5; Part 2, section 7).
 #pragma once
 
+#include <bitvelocity/adapter/documents.hpp>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
-
-#include "protocols/xml/xml.hpp"
 
 namespace bv::soap {
 

@@ -2,10 +2,9 @@
 
 #include <algorithm>
 #include <array>
+#include <bitvelocity/adapter/http.hpp>
 #include <optional>
 #include <utility>
-
-#include "protocols/http/core/message.hpp"
 
 namespace bv::soap {
 namespace {

@@ -1,9 +1,9 @@
 #pragma once
 
+#include <bitvelocity/adapter/http_client.hpp>
 #include <string>
 
 #include "actors/shared/soap/settings.hpp"
-#include "protocols/http_client/client.hpp"
 
 namespace bv::soap {
 

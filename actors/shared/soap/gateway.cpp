@@ -1,12 +1,11 @@
 #include "actors/shared/soap/gateway.hpp"
 
+#include <bitvelocity/aggregate.hpp>
+#include <bitvelocity/toolkit/contract.hpp>
+#include <bitvelocity/toolkit/encoding.hpp>
 #include <utility>
 
 #include "actors/shared/soap/contract.hpp"
-#include "base/hash.hpp"
-#include "base/schema/validation.hpp"
-#include "base/sha256.hpp"
-#include "runtime/refusal.hpp"
 
 namespace bv::soap {
 namespace {

@@ -1,15 +1,14 @@
 // Serves the simulated gateway on the HTTP port: GET returns its WSDL, and POST takes SOAP messages. The UsernameToken is
 // the credential, and the gateway has no access to the node's data. provider.hpp is the client side.
-#include "protocols/edge/protocol.hpp"
-
+#include <bitvelocity/adapter/credentials.hpp>
+#include <bitvelocity/adapter/crypto.hpp>
+#include <bitvelocity/adapter/http.hpp>
+#include <bitvelocity/adapter/protocol.hpp>
 #include <map>
 #include <utility>
 
 #include "actors/shared/soap/contract.hpp"
 #include "actors/shared/soap/gateway.hpp"
-#include "protocols/access/config/secrets.hpp"
-#include "protocols/http/places.hpp"
-#include "protocols/tls/settings.hpp"
 
 namespace bv::soap {
 namespace {

@@ -2,6 +2,9 @@
 #include "actors/shared/soap/provider.hpp"
 
 #include <atomic>
+#include <bitvelocity/adapter/crypto.hpp>
+#include <bitvelocity/adapter/http_client.hpp>
+#include <bitvelocity/adapter/protocol.hpp>
 #include <future>
 #include <optional>
 #include <utility>
@@ -10,11 +13,6 @@
 #include "actors/shared/processor/calls.hpp"
 #include "actors/shared/soap/client.hpp"
 #include "actors/shared/soap/faults.hpp"
-#include "protocols/access/config/secrets.hpp"
-#include "protocols/edge/ids.hpp"
-#include "protocols/edge/worker_pool.hpp"
-#include "protocols/http_client/dispatcher.hpp"
-#include "protocols/http_client/guard.hpp"
 
 namespace bv::soap {
 namespace {

@@ -1,10 +1,10 @@
 #pragma once
 
+#include <bitvelocity/toolkit/config.hpp>
 #include <memory>
 
 #include "actors/shared/card_provider/adapter.hpp"
 #include "actors/shared/card_provider/key_status.hpp"
-#include "base/config/values.hpp"
 
 namespace bv::soap {
 

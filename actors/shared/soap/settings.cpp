@@ -1,14 +1,12 @@
 #include "actors/shared/soap/settings.hpp"
 
+#include <bitvelocity/adapter/crypto.hpp>
+#include <bitvelocity/adapter/http.hpp>
+#include <bitvelocity/adapter/http_client.hpp>
+#include <bitvelocity/toolkit/contract.hpp>
 #include <limits>
 #include <set>
 #include <utility>
-
-#include "base/schema/validation.hpp"
-#include "protocols/access/config/secrets.hpp"
-#include "protocols/http/settings.hpp"
-#include "protocols/http_client/authorities.hpp"
-#include "protocols/http_client/client.hpp"
 
 namespace bv::soap {
 namespace {

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <bitvelocity/toolkit/config.hpp>
 #include <chrono>
 #include <cstdint>
 #include <string>
@@ -7,7 +8,6 @@
 #include <vector>
 
 #include "actors/shared/soap/username_token.hpp"
-#include "base/config/table.hpp"
 
 namespace bv::soap {
 

@@ -2,11 +2,9 @@
 
 #include <openssl/sha.h>
 
+#include <bitvelocity/adapter/crypto.hpp>
+#include <bitvelocity/toolkit/encoding.hpp>
 #include <utility>
-
-#include "base/text/base64.hpp"
-#include "protocols/access/crypto/raw.hpp"
-#include "protocols/access/crypto/symmetric.hpp"
 
 namespace bv::soap {
 namespace {

@@ -1,6 +1,8 @@
 // The OASIS Web Services Security UsernameToken Profile 1.1, section 3.1.
 #pragma once
 
+#include <bitvelocity/toolkit/basics.hpp>
+#include <bitvelocity/toolkit/encoding.hpp>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
@@ -11,8 +13,6 @@
 #include <string_view>
 
 #include "actors/shared/soap/envelope.hpp"
-#include "base/hash.hpp"
-#include "base/time.hpp"
 
 namespace bv::soap {
 

@@ -2,9 +2,8 @@
 
 #include <algorithm>
 #include <array>
+#include <bitvelocity/toolkit/money.hpp>
 #include <cctype>
-
-#include "runtime/common/currency.hpp"
 
 namespace bv::stripe {
 namespace {

@@ -1,10 +1,9 @@
 #pragma once
 
+#include <bitvelocity/toolkit/money.hpp>
 #include <cstdint>
 #include <string>
 #include <string_view>
-
-#include "runtime/common/money.hpp"
 
 /// Stripe counts most currencies in the minor units of ISO 4217, and a few in others (docs.stripe.com/currencies).
 namespace bv::stripe {

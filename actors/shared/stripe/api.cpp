@@ -1,10 +1,9 @@
 #include "actors/shared/stripe/api.hpp"
 
+#include <bitvelocity/adapter/documents.hpp>
+#include <bitvelocity/adapter/http_client.hpp>
+#include <bitvelocity/toolkit/encoding.hpp>
 #include <thread>
-
-#include "base/text/percent.hpp"
-#include "protocols/access/crypto/json_members.hpp"
-#include "protocols/http_client/guard.hpp"
 
 namespace bv::stripe {
 namespace {

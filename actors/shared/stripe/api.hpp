@@ -1,5 +1,7 @@
 #pragma once
 
+#include <bitvelocity/adapter/crypto.hpp>
+#include <bitvelocity/adapter/http_client.hpp>
 #include <boost/json/object.hpp>
 #include <chrono>
 #include <functional>
@@ -11,8 +13,6 @@
 #include "actors/shared/card_provider/key_status.hpp"
 #include "actors/shared/stripe/client/pacer.hpp"
 #include "actors/shared/stripe/settings.hpp"
-#include "protocols/access/config/secrets.hpp"
-#include "protocols/http_client/connection.hpp"
 
 namespace bv::stripe {
 

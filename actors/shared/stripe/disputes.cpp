@@ -3,11 +3,11 @@
 #include "actors/shared/stripe/disputes.hpp"
 
 #include <algorithm>
+#include <bitvelocity/adapter/documents.hpp>
 #include <cmath>
 #include <optional>
 
 #include "actors/shared/stripe/amounts.hpp"
-#include "protocols/access/crypto/json_members.hpp"
 
 namespace bv::stripe {
 namespace {

@@ -1,13 +1,14 @@
 #include "actors/shared/stripe/hosted_page.hpp"
 
+#include <bitvelocity/adapter/credentials.hpp>
+#include <bitvelocity/adapter/documents.hpp>
+#include <bitvelocity/adapter/http.hpp>
+#include <bitvelocity/aggregate.hpp>
+#include <bitvelocity/toolkit/encoding.hpp>
+
 #include "actors/shared/processor/calls.hpp"
 #include "actors/shared/stripe/amounts.hpp"
 #include "base/schema/sagas/saga.hpp"
-#include "base/text/percent.hpp"
-#include "protocols/access/config/tenant_url.hpp"
-#include "protocols/access/crypto/json_members.hpp"
-#include "protocols/http/settings.hpp"
-#include "runtime/refusal.hpp"
 
 namespace bv::stripe {
 namespace {

@@ -7,12 +7,12 @@
 // Stripe decides between completion and expiry, so a reversal either closes the page or finds the hold.
 #pragma once
 
+#include <bitvelocity/toolkit/service.hpp>
 #include <optional>
 #include <string>
 #include <string_view>
 
 #include "actors/shared/stripe/operations.hpp"
-#include "runtime/gateway.hpp"
 
 namespace bv::stripe {
 

@@ -1,7 +1,7 @@
 #include "actors/shared/stripe/intent.hpp"
 
-#include "base/sha256.hpp"
-#include "protocols/access/crypto/json_members.hpp"
+#include <bitvelocity/adapter/documents.hpp>
+#include <bitvelocity/toolkit/encoding.hpp>
 
 namespace bv::stripe {
 namespace {

@@ -1,7 +1,8 @@
 #include "actors/shared/stripe/intent_finder.hpp"
 
+#include <bitvelocity/adapter/documents.hpp>
+
 #include "actors/shared/stripe/amounts.hpp"
-#include "protocols/access/crypto/json_members.hpp"
 
 namespace bv::stripe {
 namespace {

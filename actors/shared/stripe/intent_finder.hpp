@@ -8,6 +8,8 @@
 // What this process has learnt only saves it the asking.
 #pragma once
 
+#include <bitvelocity/toolkit/money.hpp>
+#include <bitvelocity/toolkit/service.hpp>
 #include <deque>
 #include <map>
 #include <mutex>
@@ -15,8 +17,6 @@
 #include <string>
 
 #include "actors/shared/stripe/intent.hpp"
-#include "runtime/clock.hpp"
-#include "runtime/common/money.hpp"
 
 namespace bv::stripe {
 

@@ -1,12 +1,11 @@
 // Stripe's way back into the node: POST /webhooks/stripe. Its signature is its credential, and all that it can cause is
 // that the node asks Stripe about the object that the event names. provider.hpp sends the requests.
-#include "protocols/edge/protocol.hpp"
+#include <bitvelocity/adapter/http.hpp>
+#include <bitvelocity/adapter/protocol.hpp>
+#include <bitvelocity/aggregate.hpp>
+#include <bitvelocity/toolkit/service.hpp>
 
 #include "actors/shared/stripe/webhook.hpp"
-#include "protocols/edge/door/door.hpp"
-#include "protocols/http/places.hpp"
-#include "runtime/clock.hpp"
-#include "runtime/refusal.hpp"
 
 namespace bv::stripe {
 namespace {

@@ -1,13 +1,13 @@
 #include "actors/shared/stripe/provider.hpp"
 
 #include <atomic>
+#include <bitvelocity/adapter/protocol.hpp>
 #include <optional>
 
 #include "actors/shared/card_provider/key_probe.hpp"
 #include "actors/shared/processor/calls.hpp"
 #include "actors/shared/stripe/hosted_page.hpp"
 #include "actors/shared/stripe/operations.hpp"
-#include "protocols/edge/worker_pool.hpp"
 
 namespace bv::stripe {
 namespace {

@@ -1,12 +1,12 @@
 #pragma once
 
+#include <bitvelocity/toolkit/config.hpp>
 #include <memory>
 #include <string>
 #include <vector>
 
 #include "actors/shared/card_provider/adapter.hpp"
 #include "actors/shared/card_provider/key_status.hpp"
-#include "base/config/values.hpp"
 
 namespace bv::stripe {
 

@@ -2,14 +2,14 @@
 // day. Statuses: docs.stripe.com/api/refunds/object.
 #include "actors/shared/stripe/refunds.hpp"
 
+#include <bitvelocity/adapter/documents.hpp>
+#include <bitvelocity/toolkit/encoding.hpp>
 #include <charconv>
 #include <functional>
 #include <optional>
 
 #include "actors/shared/stripe/amounts.hpp"
 #include "actors/shared/stripe/disputes.hpp"
-#include "base/sha256.hpp"
-#include "protocols/access/crypto/json_members.hpp"
 
 namespace bv::stripe {
 namespace {

@@ -1,8 +1,8 @@
 #include "actors/shared/stripe/settings.hpp"
 
-#include "base/schema/validation.hpp"
-#include "protocols/access/config/secrets.hpp"
-#include "protocols/http_client/client.hpp"
+#include <bitvelocity/adapter/crypto.hpp>
+#include <bitvelocity/adapter/http_client.hpp>
+#include <bitvelocity/toolkit/contract.hpp>
 
 namespace bv::stripe {
 namespace {

@@ -1,10 +1,9 @@
 #pragma once
 
+#include <bitvelocity/toolkit/config.hpp>
 #include <chrono>
 #include <cstdint>
 #include <string>
-
-#include "base/config/table.hpp"
 
 namespace bv::stripe {
 

@@ -1,11 +1,10 @@
 #include "actors/shared/stripe/signature.hpp"
 
 #include <algorithm>
+#include <bitvelocity/adapter/crypto.hpp>
+#include <bitvelocity/adapter/documents.hpp>
+#include <bitvelocity/toolkit/encoding.hpp>
 #include <charconv>
-
-#include "base/sha256.hpp"
-#include "protocols/access/crypto/json_members.hpp"
-#include "protocols/access/crypto/symmetric.hpp"
 
 namespace bv::stripe {
 

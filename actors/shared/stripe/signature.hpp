@@ -1,9 +1,7 @@
 #pragma once
 
+#include <bitvelocity/toolkit/basics.hpp>
 #include <string_view>
-
-#include "base/result.hpp"
-#include "base/time.hpp"
 
 namespace bv::stripe {
 

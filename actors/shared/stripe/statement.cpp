@@ -1,9 +1,10 @@
+#include <bitvelocity/adapter/documents.hpp>
+#include <bitvelocity/toolkit/basics.hpp>
+
 #include "actors/shared/processor/calls.hpp"
 #include "actors/shared/stripe/amounts.hpp"
 #include "actors/shared/stripe/disputes.hpp"
 #include "actors/shared/stripe/operations.hpp"
-#include "base/entity_key.hpp"
-#include "protocols/access/crypto/json_members.hpp"
 
 namespace bv::stripe {
 namespace {

@@ -1,13 +1,14 @@
 #include "actors/shared/stripe/webhook.hpp"
 
+#include <bitvelocity/adapter/documents.hpp>
+#include <bitvelocity/saga.hpp>
+
 #include "actors/shared/processor/calls.hpp"
 #include "actors/shared/processor/contracts/payment_processor.hpp"
 #include "actors/shared/stripe/disputes.hpp"
 #include "actors/shared/stripe/hosted_page.hpp"
 #include "actors/shared/stripe/refunds.hpp"
 #include "actors/shared/stripe/signature.hpp"
-#include "protocols/access/crypto/json_members.hpp"
-#include "sagas/engine/reaction.hpp"
 
 namespace bv::stripe {
 namespace {

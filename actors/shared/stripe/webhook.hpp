@@ -1,10 +1,10 @@
 #pragma once
 
+#include <bitvelocity/toolkit/service.hpp>
 #include <optional>
 #include <string_view>
 
 #include "actors/shared/stripe/api.hpp"
-#include "runtime/gateway.hpp"
 
 namespace bv::stripe {
 

@@ -1,7 +1,7 @@
 #pragma once
 
-#include "runtime/common/query_of.hpp"
-#include "sagas/engine/domain.hpp"
+#include <bitvelocity/domain.hpp>
+#include <bitvelocity/toolkit/projection.hpp>
 
 /// What is around the shop's products: their search and pages, their pictures, their import and export.
 namespace bv::catalogue {

@@ -1,6 +1,9 @@
 #include "actors/shop/cli/catalog_commands.hpp"
 
 #include <bitvelocity/command.hpp>
+#include <bitvelocity/toolkit/contract.hpp>
+#include <bitvelocity/toolkit/csv.hpp>
+#include <bitvelocity/toolkit/encoding.hpp>
 #include <boost/json.hpp>
 #include <filesystem>
 #include <fstream>
@@ -10,9 +13,6 @@
 #include "actors/shop/catalogue/contracts/import_faults.hpp"
 #include "actors/shop/catalogue/images/image.hpp"
 #include "actors/shop/catalogue/sheets/reader.hpp"
-#include "base/hash.hpp"
-#include "base/schema/json/json.hpp"
-#include "base/text/byte_order_mark.hpp"
 
 namespace bv::tools {
 namespace {

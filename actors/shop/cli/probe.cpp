@@ -3,15 +3,14 @@
 #include "actors/shop/cli/probe.hpp"
 
 #include <algorithm>
+#include <bitvelocity/adapter/documents.hpp>
+#include <bitvelocity/adapter/http_client.hpp>
+#include <bitvelocity/toolkit/csv.hpp>
 #include <chrono>
 #include <cstdint>
 #include <functional>
 #include <utility>
 #include <vector>
-
-#include "base/text/text_file.hpp"
-#include "protocols/access/crypto/json_members.hpp"
-#include "protocols/http_client/connection.hpp"
 
 namespace bv::tools {
 namespace {

@@ -1,9 +1,8 @@
 #pragma once
 
 #include <bitvelocity/command.hpp>
+#include <bitvelocity/toolkit/basics.hpp>
 #include <string>
-
-#include "base/result.hpp"
 
 namespace bv::tools {
 

@@ -1,9 +1,9 @@
 #pragma once
 
+#include <bitvelocity/domain.hpp>
 #include <memory>
 
 #include "actors/commerce_aggregates.hpp"
-#include "sagas/engine/domain.hpp"
 
 namespace bv::commerce {
 

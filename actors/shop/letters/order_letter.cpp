@@ -3,12 +3,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <bitvelocity/toolkit/encoding.hpp>
+#include <bitvelocity/toolkit/language.hpp>
+#include <bitvelocity/toolkit/strings.hpp>
 
 #include "actors/shop/commerce/rules/address.hpp"
 #include "actors/shop/letters/words.hpp"
-#include "base/text/percent.hpp"
-#include "base/text/split.hpp"
-#include "runtime/common/local_text.hpp"
 
 namespace bv::notifications {
 namespace {

@@ -1,8 +1,9 @@
 #pragma once
 
+#include <bitvelocity/toolkit/letters.hpp>
+
 #include "actors/shop/commerce/contracts/order.hpp"
 #include "actors/shop/commerce/contracts/payment.hpp"
-#include "protocols/notifications/domain/contracts/letter.hpp"
 
 namespace bv::notifications {
 

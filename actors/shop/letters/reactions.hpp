@@ -1,6 +1,6 @@
 #pragma once
 
-#include "sagas/engine/domain.hpp"
+#include <bitvelocity/domain.hpp>
 
 namespace bv::notifications {
 

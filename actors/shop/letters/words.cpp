@@ -1,6 +1,6 @@
 #include "actors/shop/letters/words.hpp"
 
-#include "runtime/common/text.hpp"
+#include <bitvelocity/toolkit/strings.hpp>
 
 namespace bv::notifications {
 namespace {

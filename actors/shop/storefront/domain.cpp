@@ -1,4 +1,5 @@
-#include "sagas/engine/domain.hpp"
+#include <bitvelocity/domain.hpp>
+
 #include "actors/shop/storefront/views/published.hpp"
 #include "actors/storefront_aggregates.hpp"
 

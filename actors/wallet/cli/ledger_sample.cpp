@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <array>
 #include <bitvelocity/command.hpp>
+#include <bitvelocity/toolkit/encoding.hpp>
+#include <bitvelocity/toolkit/service.hpp>
 #include <chrono>
 #include <string>
 #include <thread>
@@ -12,9 +14,6 @@
 #include "actors/wallet/contracts/barcode.hpp"
 #include "actors/wallet/contracts/intent.hpp"
 #include "actors/wallet/payments.hpp"
-#include "base/ean13.hpp"
-#include "base/hash.hpp"
-#include "runtime/send_all.hpp"
 
 namespace bv::tools {
 namespace {

@@ -1,4 +1,5 @@
 #include <bitvelocity/command.hpp>
+#include <bitvelocity/toolkit/hosting.hpp>
 #include <boost/json.hpp>
 #include <chrono>
 #include <string>
@@ -6,7 +7,6 @@
 #include "actors/wallet/cli/ledger_commands.hpp"
 #include "actors/wallet/contracts/account.hpp"
 #include "actors/wallet/views/audit.hpp"
-#include "sagas/engine/apps/app_choice.hpp"
 
 namespace bv::tools {
 namespace {

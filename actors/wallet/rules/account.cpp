@@ -2,6 +2,10 @@
 // it may leave is decided here, where the balance is; whoever receives it is never asked.
 
 #include <algorithm>
+#include <bitvelocity/aggregate.hpp>
+#include <bitvelocity/mutation.hpp>
+#include <bitvelocity/toolkit/basics.hpp>
+#include <bitvelocity/toolkit/money.hpp>
 #include <chrono>
 
 #include "actors/wallet/contracts/account.hpp"
@@ -9,11 +13,6 @@
 #include "actors/wallet/rules/payment_risk.hpp"
 #include "actors/wallet/rules/spending.hpp"
 #include "actors/wallet/views/accounts.hpp"
-#include "base/assert.hpp"
-#include "base/mutation.hpp"
-#include "runtime/common/currency.hpp"
-#include "runtime/common/money.hpp"
-#include "runtime/refusal.hpp"
 
 namespace bv::payments::account {
 namespace {

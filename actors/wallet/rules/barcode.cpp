@@ -3,14 +3,14 @@
 #include "actors/wallet/contracts/barcode.hpp"
 
 #include <bit>
+#include <bitvelocity/mutation.hpp>
+#include <bitvelocity/toolkit/encoding.hpp>
+#include <bitvelocity/toolkit/money.hpp>
 #include <chrono>
 
 #include "actors/wallet/payments.hpp"
 #include "actors/wallet/views/accounts.hpp"
 #include "actors/wallet/views/barcodes.hpp"
-#include "base/ean13.hpp"
-#include "base/mutation.hpp"
-#include "runtime/common/money.hpp"
 
 namespace bv::payments::barcode {
 namespace {

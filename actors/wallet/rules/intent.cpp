@@ -5,14 +5,14 @@
 
 #include <algorithm>
 #include <array>
+#include <bitvelocity/toolkit/money.hpp>
+#include <bitvelocity/toolkit/rules.hpp>
 
 #include "actors/shared/processor/payment_page.hpp"
 #include "actors/wallet/payments.hpp"
 #include "actors/wallet/rules/payment_risk.hpp"
 #include "actors/wallet/views/accounts.hpp"
 #include "actors/wallet/views/barcodes.hpp"
-#include "runtime/common/money.hpp"
-#include "runtime/upgrading.hpp"
 
 namespace bv::payments::intent {
 namespace {

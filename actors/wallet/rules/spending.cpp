@@ -1,12 +1,12 @@
 #include "actors/wallet/rules/spending.hpp"
 
+#include <bitvelocity/toolkit/money.hpp>
+#include <bitvelocity/toolkit/rules.hpp>
 #include <chrono>
 #include <string>
 #include <utility>
 
 #include "actors/wallet/views/accounts.hpp"
-#include "runtime/common/money.hpp"
-#include "runtime/common/rejection.hpp"
 
 namespace bv::payments {
 namespace {

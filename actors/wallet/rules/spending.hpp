@@ -1,9 +1,9 @@
 #pragma once
 
+#include <bitvelocity/aggregate.hpp>
 #include <string_view>
 
 #include "actors/wallet/contracts/account.hpp"
-#include "runtime/entities/aggregate.hpp"
 
 namespace bv::payments {
 

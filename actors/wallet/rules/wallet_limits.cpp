@@ -1,12 +1,9 @@
 #include "actors/wallet/rules/wallet_limits.hpp"
 
+#include <bitvelocity/toolkit/money.hpp>
+#include <bitvelocity/toolkit/rules.hpp>
 #include <map>
 #include <set>
-
-#include "runtime/common/amounts.hpp"
-#include "runtime/common/money.hpp"
-#include "runtime/common/rejection.hpp"
-#include "runtime/common/round_sum.hpp"
 
 namespace bv::payments {
 

@@ -1,12 +1,11 @@
 #pragma once
 
+#include <bitvelocity/toolkit/config.hpp>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "actors/wallet/contracts/limits.hpp"
-#include "base/config/table.hpp"
-#include "runtime/settings.hpp"
 
 namespace bv::payments {
 

@@ -1,6 +1,7 @@
 // What the sagas of payments have in common.
 #pragma once
 
+#include <bitvelocity/saga.hpp>
 #include <cstdint>
 #include <string>
 #include <string_view>
@@ -12,7 +13,6 @@
 #include "actors/wallet/contracts/movement.hpp"
 #include "actors/wallet/payments.hpp"
 #include "actors/wallet/sagas/payments_sagas.hpp"
-#include "sagas/engine/dsl.hpp"
 
 namespace bv::payments_sagas {
 

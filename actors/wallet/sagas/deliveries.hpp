@@ -1,6 +1,6 @@
 #pragma once
 
-#include "sagas/engine/delivery.hpp"
+#include <bitvelocity/domain.hpp>
 
 namespace bv::payments_sagas {
 

@@ -1,9 +1,7 @@
 #pragma once
 
+#include <bitvelocity/saga.hpp>
 #include <vector>
-
-#include "sagas/engine/definition.hpp"
-#include "sagas/engine/reaction.hpp"
 
 namespace bv::payments_sagas {
 

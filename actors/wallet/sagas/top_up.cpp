@@ -2,8 +2,9 @@
 // by a signal to the saga, whether the money is there. The wallet gets it only then. With a hosted
 // top-up, the customer first authorizes the amount on the processor's page.
 
+#include <bitvelocity/toolkit/rules.hpp>
+
 #include "actors/wallet/sagas/calls.hpp"
-#include "runtime/upgrading.hpp"
 
 namespace bv::payments_sagas {
 namespace {

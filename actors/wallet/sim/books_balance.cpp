@@ -2,14 +2,13 @@
 // an account gives only what it has, and out of the outside world comes only what somebody
 // has topped up. Worked out from the events alone: every balance is added up here anew.
 
+#include <bitvelocity/simulation/checker.hpp>
 #include <map>
 #include <string>
 #include <tuple>
 
 #include "actors/wallet/contracts/account.hpp"
 #include "actors/wallet/contracts/intent.hpp"
-#include "sim/checkers/invariant.hpp"
-#include "sim/checkers/read_events.hpp"
 
 namespace bv::sim {
 namespace {

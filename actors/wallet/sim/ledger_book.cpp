@@ -1,8 +1,9 @@
 #include "actors/wallet/sim/ledger_book.hpp"
 
+#include <bitvelocity/simulation/checker.hpp>
+
 #include "actors/wallet/contracts/intent.hpp"
 #include "actors/wallet/contracts/movement.hpp"
-#include "sim/checkers/saga_fold.hpp"
 
 namespace bv::sim {
 

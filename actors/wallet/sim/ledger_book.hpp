@@ -1,10 +1,8 @@
 #pragma once
 
+#include <bitvelocity/simulation/checker.hpp>
 #include <cstdint>
 #include <map>
-
-#include "sim/checkers/domain_book.hpp"
-#include "sim/checkers/read_events.hpp"
 
 namespace bv::sim {
 

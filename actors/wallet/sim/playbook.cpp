@@ -1,9 +1,8 @@
-#include "sim/plan/playbook.hpp"
+#include <bitvelocity/simulation/checker.hpp>
+#include <bitvelocity/simulation/playbook.hpp>
 
 #include "actors/payments_simulation.hpp"
 #include "actors/wallet/sim/ledger_book.hpp"
-#include "sim/checkers/invariant.hpp"
-#include "sim/hunt/mutants.hpp"
 
 namespace bv::sim {
 invariant books_balance();             // books_balance.cpp

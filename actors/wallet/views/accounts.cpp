@@ -5,15 +5,15 @@
 
 #include "actors/wallet/views/accounts.hpp"
 
+#include <bitvelocity/toolkit/accounts.hpp>
+#include <bitvelocity/toolkit/config.hpp>
+#include <bitvelocity/toolkit/money.hpp>
+#include <bitvelocity/toolkit/projection.hpp>
+#include <bitvelocity/toolkit/rules.hpp>
+
 #include "actors/wallet/contracts/account.hpp"
 #include "actors/wallet/payments.hpp"
 #include "actors/wallet/rules/wallet_limits.hpp"
-#include "protocols/identity/contracts/issuer.hpp"
-#include "runtime/common/money.hpp"
-#include "runtime/common/rejection.hpp"
-#include "runtime/common/rows.hpp"
-#include "runtime/log/interest_in.hpp"
-#include "runtime/settings.hpp"
 
 namespace bv::payments {
 namespace {

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <bitvelocity/aggregate.hpp>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -7,7 +8,6 @@
 #include "actors/wallet/contracts/account.hpp"
 #include "actors/wallet/contracts/limits.hpp"
 #include "actors/wallet/contracts/statement.hpp"
-#include "runtime/entities/aggregate.hpp"
 
 namespace bv::payments {
 

@@ -1,9 +1,9 @@
 #include "actors/wallet/views/audit.hpp"
 
+#include <bitvelocity/toolkit/contract.hpp>
 #include <utility>
 
 #include "actors/wallet/contracts/intent.hpp"
-#include "base/schema/contract.hpp"
 
 namespace bv::payments {
 

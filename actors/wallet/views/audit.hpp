@@ -1,12 +1,12 @@
 #pragma once
 
+#include <bitvelocity/toolkit/projection.hpp>
 #include <cstdint>
 #include <deque>
 #include <string>
 #include <vector>
 
 #include "actors/wallet/views/books.hpp"
-#include "runtime/log/event_log.hpp"
 
 namespace bv::payments {
 

@@ -1,10 +1,10 @@
 #include <png.h>
 #include <zint.h>
 
+#include <bitvelocity/toolkit/rules.hpp>
 #include <memory>
 
 #include "actors/wallet/views/barcodes.hpp"
-#include "runtime/common/rejection.hpp"
 
 namespace bv::payments {
 namespace {

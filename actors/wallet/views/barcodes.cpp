@@ -3,12 +3,12 @@
 #include "actors/wallet/views/barcodes.hpp"
 
 #include <algorithm>
+#include <bitvelocity/toolkit/encoding.hpp>
+#include <bitvelocity/toolkit/projection.hpp>
+#include <bitvelocity/toolkit/rules.hpp>
 
 #include "actors/wallet/contracts/barcode.hpp"
 #include "actors/wallet/payments.hpp"
-#include "base/ean13.hpp"
-#include "runtime/common/query_of.hpp"
-#include "runtime/common/rejection.hpp"
 
 namespace bv::payments {
 namespace {

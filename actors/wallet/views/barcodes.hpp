@@ -1,11 +1,11 @@
 #pragma once
 
+#include <bitvelocity/aggregate.hpp>
 #include <optional>
 #include <string>
 #include <string_view>
 
 #include "actors/wallet/contracts/barcode_view.hpp"
-#include "runtime/entities/aggregate.hpp"
 
 namespace bv::payments {
 

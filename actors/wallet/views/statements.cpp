@@ -3,15 +3,14 @@
 //   d/<tenant>/<account>/<newest day first>                         the day
 //   a/<tenant>/<account>                                            the account's row, for who may read it
 
+#include <bitvelocity/toolkit/listing.hpp>
+#include <bitvelocity/toolkit/projection.hpp>
+#include <bitvelocity/toolkit/rules.hpp>
 #include <chrono>
 
 #include "actors/wallet/contracts/account.hpp"
 #include "actors/wallet/payments.hpp"
 #include "actors/wallet/views/accounts.hpp"
-#include "runtime/common/listing.hpp"
-#include "runtime/common/query_of.hpp"
-#include "runtime/common/rejection.hpp"
-#include "runtime/log/interest_in.hpp"
 
 namespace bv::payments {
 namespace {

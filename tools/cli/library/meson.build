@@ -10,7 +10,7 @@ endif
 
 # Whole: what the headers declare. The rest comes as far as it is needed. Templates are compiled into whoever uses it, so each release has a name of its own.
 platform_library = shared_library('bitvelocity', soversion: meson.project_version(), link_args: '-Wl,-Bsymbolic-functions',
-  link_whole: [public_lib, sagas_lib, runtime_lib, schema_lib], dependencies: library_needs, install: true)
+  link_whole: [public_lib, processor_lib, sagas_lib, runtime_lib, schema_lib], dependencies: library_needs, install: true)
 import('pkgconfig').generate(name: 'bitvelocity', description: 'Durable actors and sagas', subdirs: ['.', 'bitvelocity'],
   libraries: ['-L${libdir}', '-lbitvelocity'], requires: ['jemalloc', 'capnp'], extra_cflags: defined_events)
 install_data('bitvelocity.wrap', install_dir: get_option('datadir') / 'bitvelocity')

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <bitvelocity/toolkit/encoding.hpp>
 #include <functional>
 #include <mutex>
 #include <optional>
@@ -9,7 +10,6 @@
 
 #include "actors/devices/adapters/telemetry/formats/point_sink.hpp"
 #include "actors/devices/telemetry/contracts/write_queue.hpp"
-#include "base/hash.hpp"
 
 namespace bv::telemetry {
 

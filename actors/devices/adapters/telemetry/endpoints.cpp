@@ -1,12 +1,10 @@
 #include "actors/devices/adapters/telemetry/endpoints.hpp"
 
 #include <atomic>
+#include <bitvelocity/adapter/http.hpp>
+#include <bitvelocity/adapter/protocol.hpp>
 #include <functional>
 #include <utility>
-
-#include "protocols/edge/json_text.hpp"
-#include "protocols/http/core/kept_request.hpp"
-#include "protocols/http/identity.hpp"
 
 namespace bv::telemetry {
 namespace {

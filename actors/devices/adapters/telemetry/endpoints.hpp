@@ -1,7 +1,8 @@
 #pragma once
 
+#include <bitvelocity/adapter/http.hpp>
+
 #include "actors/devices/adapters/telemetry/ingestor.hpp"
-#include "protocols/http/places.hpp"
 
 namespace bv::telemetry {
 

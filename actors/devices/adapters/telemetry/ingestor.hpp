@@ -1,5 +1,7 @@
 #pragma once
 
+#include <bitvelocity/adapter/protocol.hpp>
+#include <bitvelocity/toolkit/config.hpp>
 #include <memory>
 #include <optional>
 #include <string>
@@ -9,9 +11,6 @@
 #include "actors/devices/adapters/telemetry/formats/payload.hpp"
 #include "actors/devices/adapters/telemetry/formats/profiles.hpp"
 #include "actors/devices/telemetry/contracts/write_queue.hpp"
-#include "base/config/values.hpp"
-#include "protocols/edge/door/guard.hpp"
-#include "protocols/edge/metrics.hpp"
 
 namespace bv::telemetry {
 

@@ -1,9 +1,10 @@
 // Telemetry over HTTP and MQTT (docs/apps/telemetry.md). Each has an ingestor of its own, with the same arrival clock.
+#include <bitvelocity/adapter/mqtt.hpp>
+#include <bitvelocity/adapter/protocol.hpp>
+
 #include "actors/devices/adapters/protocols.hpp"
 #include "actors/devices/adapters/telemetry/endpoints.hpp"
 #include "actors/devices/adapters/telemetry/telemetry_topics.hpp"
-#include "protocols/edge/door/door.hpp"
-#include "protocols/mqtt/extensions.hpp"
 
 namespace bv::telemetry {
 namespace {

@@ -1,9 +1,9 @@
 #pragma once
 
+#include <bitvelocity/adapter/mqtt.hpp>
 #include <memory>
 
 #include "actors/devices/adapters/telemetry/ingestor.hpp"
-#include "protocols/mqtt/topic_service.hpp"
 
 namespace bv::mqtt {
 

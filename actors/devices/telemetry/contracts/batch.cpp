@@ -1,12 +1,12 @@
 #include "actors/devices/telemetry/contracts/batch.hpp"
 
 #include <algorithm>
+#include <bitvelocity/toolkit/encoding.hpp>
 #include <charconv>
 #include <utility>
 
 #include "actors/devices/telemetry/contracts/partition.hpp"
 #include "actors/devices/telemetry/contracts/points.hpp"
-#include "base/hash.hpp"
 
 namespace bv::telemetry {
 namespace {

@@ -1,5 +1,7 @@
 #pragma once
 
+#include <bitvelocity/toolkit/basics.hpp>
+#include <bitvelocity/toolkit/encoding.hpp>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -10,8 +12,6 @@
 #include <vector>
 
 #include "actors/devices/telemetry/contracts/numbers.hpp"
-#include "base/entity_key.hpp"
-#include "storage/coding.hpp"
 
 /// A batch holds points as they arrived. It is a sequence of chunks, so batches are merged by concatenation.
 ///

@@ -2,11 +2,10 @@
 
 #include <array>
 #include <bit>
+#include <bitvelocity/toolkit/basics.hpp>
 #include <cmath>
 #include <cstdint>
 #include <optional>
-
-#include "base/time.hpp"
 
 /// Sensors report decimals such as 21.4, whose doubles have irregular bits. The store converts them to integers
 /// wherever that is reversible bit for bit.

@@ -1,9 +1,8 @@
 #pragma once
 
+#include <bitvelocity/toolkit/projection.hpp>
 #include <functional>
 #include <string_view>
-
-#include "runtime/log/event_log.hpp"
 
 /// For log consumers that act on points as they are committed, such as alert rules.
 namespace bv::telemetry {

@@ -1,8 +1,7 @@
 #include "actors/devices/telemetry/contracts/settings.hpp"
 
 #include <array>
-
-#include "storage/coding.hpp"
+#include <bitvelocity/toolkit/encoding.hpp>
 
 namespace bv::telemetry {
 namespace {

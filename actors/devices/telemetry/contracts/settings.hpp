@@ -1,12 +1,10 @@
 #pragma once
 
+#include <bitvelocity/toolkit/basics.hpp>
+#include <bitvelocity/toolkit/config.hpp>
 #include <chrono>
 #include <cstdint>
 #include <optional>
-
-#include "base/config/table.hpp"
-#include "base/time.hpp"
-#include "runtime/settings.hpp"
 
 namespace bv::telemetry {
 

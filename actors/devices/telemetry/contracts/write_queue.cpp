@@ -1,13 +1,13 @@
 #include "actors/devices/telemetry/contracts/write_queue.hpp"
 
 #include <algorithm>
+#include <bitvelocity/mutation.hpp>
 #include <deque>
 #include <mutex>
 #include <optional>
 #include <utility>
 
 #include "actors/devices/telemetry/contracts/partition.hpp"
-#include "base/mutation.hpp"
 
 namespace bv::telemetry {
 namespace {

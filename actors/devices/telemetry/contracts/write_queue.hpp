@@ -1,5 +1,6 @@
 #pragma once
 
+#include <bitvelocity/toolkit/service.hpp>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -8,7 +9,6 @@
 #include <vector>
 
 #include "actors/devices/telemetry/contracts/batch.hpp"
-#include "runtime/gateway.hpp"
 
 namespace bv::telemetry {
 

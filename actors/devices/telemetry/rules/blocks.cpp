@@ -7,11 +7,11 @@
 
 #include <algorithm>
 #include <bit>
+#include <bitvelocity/toolkit/encoding.hpp>
 #include <initializer_list>
 #include <numeric>
 
 #include "actors/devices/telemetry/contracts/numbers.hpp"
-#include "storage/coding.hpp"
 
 namespace bv::telemetry {
 namespace {

@@ -1,10 +1,9 @@
 #pragma once
 
+#include <bitvelocity/toolkit/basics.hpp>
 #include <cstdint>
 #include <span>
 #include <vector>
-
-#include "base/bytes.hpp"
 
 /// Compressed blocks of one series. Decoding returns the same bits that were encoded.
 namespace bv::telemetry {

@@ -7,6 +7,7 @@
 #include "actors/devices/telemetry/contracts/partition.hpp"
 
 #include <algorithm>
+#include <bitvelocity/toolkit/rules.hpp>
 #include <map>
 #include <set>
 #include <tuple>
@@ -15,7 +16,6 @@
 #include "actors/devices/telemetry/contracts/settings.hpp"
 #include "actors/devices/telemetry/rules/seal.hpp"
 #include "actors/telemetry_aggregates.hpp"
-#include "runtime/common/rolling_upgrade.hpp"
 
 namespace bv::telemetry::partition {
 namespace {

@@ -3,10 +3,10 @@
 #include "actors/devices/telemetry/rules/seal.hpp"
 
 #include <algorithm>
+#include <bitvelocity/mutation.hpp>
 
 #include "actors/devices/telemetry/contracts/settings.hpp"
 #include "actors/devices/telemetry/rules/rows.hpp"
-#include "base/mutation.hpp"
 
 namespace bv::telemetry {
 namespace {

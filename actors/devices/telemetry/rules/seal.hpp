@@ -1,11 +1,11 @@
 #pragma once
 
+#include <bitvelocity/aggregate.hpp>
 #include <chrono>
 #include <vector>
 
 #include "actors/devices/telemetry/contracts/partition.hpp"
 #include "actors/devices/telemetry/rules/blocks.hpp"
-#include "runtime/entities/aggregate.hpp"
 
 namespace bv::telemetry {
 

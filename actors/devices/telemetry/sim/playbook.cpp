@@ -1,8 +1,10 @@
 // `[[sensor]]` in a scenario adds a device that writes through the production write queue. At the end, every node
 // rebuilds its read models from what retention has left, and must return each acknowledged point once.
-#include "sim/plan/playbook.hpp"
-
 #include <algorithm>
+#include <bitvelocity/simulation/checker.hpp>
+#include <bitvelocity/simulation/playbook.hpp>
+#include <bitvelocity/simulation/workload.hpp>
+#include <bitvelocity/toolkit/rules.hpp>
 #include <map>
 #include <set>
 
@@ -10,9 +12,6 @@
 #include "actors/devices/telemetry/contracts/write_queue.hpp"
 #include "actors/devices/telemetry/sim/mutants.hpp"
 #include "actors/telemetry_simulation.hpp"
-#include "runtime/random.hpp"
-#include "sim/checkers/invariant.hpp"
-#include "sim/run/workload.hpp"
 
 namespace bv::telemetry {
 namespace {

@@ -4,10 +4,9 @@
 
 #include <algorithm>
 #include <array>
+#include <bitvelocity/toolkit/calendar.hpp>
+#include <bitvelocity/toolkit/rules.hpp>
 #include <charconv>
-
-#include "runtime/common/calendar.hpp"
-#include "runtime/common/rejection.hpp"
 
 namespace bv::telemetry {
 namespace {

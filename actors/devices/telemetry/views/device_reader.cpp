@@ -1,8 +1,7 @@
 #include "actors/devices/telemetry/views/device_reader.hpp"
 
 #include <algorithm>
-
-#include "runtime/common/rejection.hpp"
+#include <bitvelocity/toolkit/rules.hpp>
 
 namespace bv::telemetry {
 

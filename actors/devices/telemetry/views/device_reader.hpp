@@ -1,12 +1,12 @@
 #pragma once
 
+#include <bitvelocity/toolkit/projection.hpp>
 #include <map>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "actors/devices/telemetry/rules/rows.hpp"
-#include "runtime/log/projection.hpp"
 
 namespace bv::telemetry {
 

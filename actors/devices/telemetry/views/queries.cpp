@@ -1,12 +1,12 @@
 #include <algorithm>
+#include <bitvelocity/toolkit/calendar.hpp>
+#include <bitvelocity/toolkit/projection.hpp>
+#include <bitvelocity/toolkit/rules.hpp>
 #include <set>
 
 #include "actors/devices/telemetry/contracts/series.hpp"
 #include "actors/devices/telemetry/telemetry.hpp"
 #include "actors/devices/telemetry/views/chart.hpp"
-#include "runtime/common/calendar.hpp"
-#include "runtime/common/query_of.hpp"
-#include "runtime/common/rejection.hpp"
 
 namespace bv::telemetry {
 namespace {

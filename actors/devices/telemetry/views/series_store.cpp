@@ -3,12 +3,12 @@
 // It tolerates retention. A dropped batch is followed by the seal that holds its points, and a seal clears the open
 // batches whether or not they were seen. Rejection counts are totals, which each seal repeats.
 #include <algorithm>
+#include <bitvelocity/mutation.hpp>
 #include <map>
 #include <type_traits>
 
 #include "actors/devices/telemetry/rules/rows.hpp"
 #include "actors/devices/telemetry/telemetry.hpp"
-#include "base/mutation.hpp"
 
 namespace bv::telemetry {
 namespace {

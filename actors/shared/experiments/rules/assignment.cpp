@@ -3,10 +3,10 @@
 #include "actors/shared/experiments/contracts/assignment.hpp"
 
 #include <bitvelocity/mutation.hpp>
+#include <bitvelocity/toolkit/encoding.hpp>
 #include <cstdint>
 
 #include "actors/shared/experiments/contracts/bv_experiments.hpp"
-#include "base/sha256.hpp"
 
 namespace bv::experiments {
 namespace {

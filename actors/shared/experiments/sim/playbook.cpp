@@ -1,5 +1,6 @@
 // Compares a copy of the read model with a naive count. The platform's `read_models_follow` checks the nodes' own rows.
 #include <bitvelocity/memory_view.hpp>
+#include <bitvelocity/simulation/playbook.hpp>
 #include <bitvelocity/system_invariant.hpp>
 #include <map>
 
@@ -9,7 +10,6 @@
 #include "actors/shared/experiments/contracts/participant.hpp"
 #include "actors/shared/experiments/sim/mutants.hpp"
 #include "actors/shared/experiments/views/read_model.hpp"
-#include "sim/plan/public_playbook.hpp"
 
 namespace bv::experiments {
 namespace {

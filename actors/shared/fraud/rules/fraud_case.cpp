@@ -1,5 +1,7 @@
 #include "actors/shared/fraud/contracts/fraud_case.hpp"
 
+#include <bitvelocity/aggregate.hpp>
+#include <bitvelocity/toolkit/projection.hpp>
 #include <chrono>
 
 #include "actors/fraud_aggregates.hpp"
@@ -8,8 +10,6 @@
 #include "actors/shared/risk/rules/assess.hpp"
 #include "actors/shop/commerce/views/orders_by_customer.hpp"
 #include "actors/wallet/views/accounts.hpp"
-#include "runtime/common/rows.hpp"
-#include "runtime/refusal.hpp"
 
 namespace bv::fraud::fraud_case {
 namespace {

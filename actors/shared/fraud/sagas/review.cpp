@@ -1,12 +1,13 @@
 // The review of a held payment, as a child of the payment's saga. It has no deadline: the case's timer ends the wait,
 // and the parent cancels it if the payment is cancelled.
 
+#include <bitvelocity/mutation.hpp>
+#include <bitvelocity/saga.hpp>
+
 #include "actors/shared/fraud/contracts/fraud_case.hpp"
 #include "actors/shared/fraud/fraud.hpp"
 #include "actors/shared/processor/calls.hpp"
 #include "actors/shared/risk/sagas/screening.hpp"
-#include "base/mutation.hpp"
-#include "sagas/engine/dsl.hpp"
 
 namespace bv::fraud {
 namespace {

@@ -1,5 +1,6 @@
 // No payment escapes its verdict, under any fault.
 
+#include <bitvelocity/simulation/playbook.hpp>
 #include <bitvelocity/system_invariant.hpp>
 #include <set>
 
@@ -10,7 +11,6 @@
 #include "actors/shop/commerce/contracts/cart.hpp"
 #include "actors/shop/commerce/contracts/order.hpp"
 #include "actors/wallet/contracts/intent.hpp"
-#include "sim/plan/public_playbook.hpp"
 
 namespace bv::fraud {
 namespace {

@@ -1,4 +1,6 @@
 #include <algorithm>
+#include <bitvelocity/toolkit/listing.hpp>
+#include <bitvelocity/toolkit/projection.hpp>
 #include <chrono>
 #include <utility>
 
@@ -6,8 +8,6 @@
 #include "actors/shared/fraud/views/fraud_view.hpp"
 #include "actors/shared/models/views/deployment.hpp"
 #include "actors/shared/risk/rules/assess.hpp"
-#include "runtime/common/listing.hpp"
-#include "runtime/common/rows.hpp"
 
 namespace bv::fraud {
 namespace {

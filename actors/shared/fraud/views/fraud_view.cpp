@@ -3,6 +3,8 @@
 
 #include "actors/shared/fraud/views/fraud_view.hpp"
 
+#include <bitvelocity/toolkit/listing.hpp>
+#include <bitvelocity/toolkit/projection.hpp>
 #include <functional>
 #include <tuple>
 #include <utility>
@@ -14,9 +16,6 @@
 #include "actors/shop/commerce/contracts/cart.hpp"
 #include "actors/wallet/contracts/account.hpp"
 #include "actors/wallet/contracts/intent.hpp"
-#include "runtime/common/listing.hpp"
-#include "runtime/common/rows.hpp"
-#include "runtime/log/interest_in.hpp"
 
 namespace bv::fraud {
 namespace {

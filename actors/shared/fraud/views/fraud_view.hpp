@@ -1,9 +1,8 @@
 // The read model `bv_fraud`. risk/rules/assess.hpp has its two tables that payments are scored with.
 #pragma once
 
+#include <bitvelocity/toolkit/projection.hpp>
 #include <memory>
-
-#include "runtime/common/query_of.hpp"
 
 namespace bv::fraud {
 

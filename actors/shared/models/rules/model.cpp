@@ -5,11 +5,11 @@
 #include <algorithm>
 #include <bitvelocity/aggregate.hpp>
 #include <bitvelocity/mutation.hpp>
+#include <bitvelocity/toolkit/encoding.hpp>
+#include <bitvelocity/toolkit/rules.hpp>
 
 #include "actors/models_aggregates.hpp"
 #include "actors/shared/models/rules/scorer.hpp"
-#include "base/sha256.hpp"
-#include "runtime/common/rolling_upgrade.hpp"
 
 namespace bv::models::model {
 namespace {

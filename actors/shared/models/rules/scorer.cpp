@@ -11,11 +11,10 @@
 #include "actors/shared/models/rules/scorer.hpp"
 
 #include <algorithm>
+#include <bitvelocity/toolkit/basics.hpp>
 #include <cmath>
 #include <limits>
 #include <utility>
-
-#include "base/assert.hpp"
 
 namespace bv::models {
 namespace {

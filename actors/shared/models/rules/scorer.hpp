@@ -1,5 +1,6 @@
 #pragma once
 
+#include <bitvelocity/toolkit/basics.hpp>
 #include <cstddef>
 #include <cstdint>
 #include <span>
@@ -8,7 +9,6 @@
 #include <vector>
 
 #include "actors/shared/models/contracts/model.hpp"
-#include "base/result.hpp"
 
 namespace bv::models {
 

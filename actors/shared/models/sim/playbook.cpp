@@ -1,12 +1,12 @@
 // What must hold of a model's versions under any fault.
 
 #include <bitvelocity/invariant.hpp>
+#include <bitvelocity/simulation/playbook.hpp>
 #include <map>
 
 #include "actors/models_simulation.hpp"
 #include "actors/shared/models/contracts/model.hpp"
 #include "actors/shared/models/sim/mutants.hpp"
-#include "sim/plan/public_playbook.hpp"
 
 namespace bv::models {
 namespace {

@@ -4,12 +4,12 @@
 //     if (deployed.current) record(deployed.current.number, deployed.current.model->score({names, values}));
 #pragma once
 
+#include <bitvelocity/toolkit/rules.hpp>
 #include <cstdint>
 #include <memory>
 #include <string_view>
 
 #include "actors/shared/models/rules/scorer.hpp"
-#include "runtime/facts.hpp"
 
 namespace bv {
 struct domain_view;

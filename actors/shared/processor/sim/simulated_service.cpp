@@ -1,9 +1,10 @@
 #include "actors/shared/processor/sim/simulated_service.hpp"
 
+#include <bitvelocity/simulation/checker.hpp>
+#include <bitvelocity/simulation/playbook.hpp>
+
 #include "actors/shared/processor/calls.hpp"
 #include "actors/shared/processor/mock.hpp"
-#include "sim/hunt/mutants.hpp"
-#include "sim/observe/observation.hpp"
 
 namespace bv::processor {
 namespace {

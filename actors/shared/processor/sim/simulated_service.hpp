@@ -1,6 +1,6 @@
 #pragma once
 
-#include "sim/plan/primary_service.hpp"
+#include <bitvelocity/simulation/playbook.hpp>
 
 namespace bv::processor {
 

@@ -1,10 +1,10 @@
 #include "actors/shared/providers/contracts/debit.hpp"
 
 #include <algorithm>
+#include <bitvelocity/toolkit/money.hpp>
 
 #include "actors/providers_aggregates.hpp"
 #include "actors/wallet/views/accounts.hpp"
-#include "runtime/common/money.hpp"
 
 namespace bv::providers::debit {
 namespace {

@@ -1,10 +1,11 @@
 #include "actors/shared/processor/contracts/dispute.hpp"
 
+#include <bitvelocity/toolkit/money.hpp>
+#include <bitvelocity/toolkit/rules.hpp>
+
 #include "actors/shared/providers/providers.hpp"
 #include "actors/shared/providers/rules/dispute_revision.hpp"
 #include "actors/shop/commerce/views/payment_rows.hpp"
-#include "runtime/common/money.hpp"
-#include "runtime/common/rolling_upgrade.hpp"
 
 namespace bv::processor::dispute {
 namespace {

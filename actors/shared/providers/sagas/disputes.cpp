@@ -3,6 +3,8 @@
 // Each event of a dispute starts one saga, which waits for that of the previous event. `open-dispute` and
 // `close-dispute` handle the events without a number, which version 0.2.0 can process too.
 
+#include <bitvelocity/saga.hpp>
+
 #include "actors/shared/processor/calls.hpp"
 #include "actors/shared/processor/contracts/dispute.hpp"
 #include "actors/shared/providers/contracts/errands.hpp"
@@ -10,7 +12,6 @@
 #include "actors/shared/providers/sagas/sagas.hpp"
 #include "actors/shop/commerce/contracts/order.hpp"
 #include "actors/shop/commerce/contracts/payment.hpp"
-#include "sagas/engine/dsl.hpp"
 
 namespace bv::providers {
 namespace {

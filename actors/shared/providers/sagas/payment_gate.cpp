@@ -2,6 +2,9 @@
 // each node remembers the tenants that it has released.
 //
 //   check → reconciliationDue → reconciliation.begin → finished or failed → noteOutcome
+#include <bitvelocity/saga.hpp>
+#include <bitvelocity/toolkit/rules.hpp>
+#include <bitvelocity/toolkit/service.hpp>
 #include <chrono>
 #include <set>
 #include <utility>
@@ -11,10 +14,6 @@
 #include "actors/shared/providers/contracts/reconciliation.hpp"
 #include "actors/shared/providers/providers.hpp"
 #include "actors/shared/providers/sagas/sagas.hpp"
-#include "runtime/mirror/forced_promotion.hpp"
-#include "sagas/engine/dsl.hpp"
-#include "sagas/engine/resilience/guarded.hpp"
-#include "sagas/engine/resilience/service_gate.hpp"
 
 namespace bv::providers {
 namespace {

@@ -2,10 +2,11 @@
 
 #include "actors/shared/providers/contracts/reconciliation.hpp"
 
+#include <bitvelocity/saga.hpp>
+
 #include "actors/shared/processor/calls.hpp"
 #include "actors/shared/providers/contracts/errands.hpp"
 #include "actors/shared/providers/sagas/sagas.hpp"
-#include "sagas/engine/dsl.hpp"
 
 namespace bv::providers {
 namespace {

@@ -1,11 +1,9 @@
 #pragma once
 
+#include <bitvelocity/saga.hpp>
+#include <bitvelocity/toolkit/service.hpp>
 #include <memory>
 #include <vector>
-
-#include "sagas/engine/definition.hpp"
-#include "sagas/engine/reaction.hpp"
-#include "sagas/engine/resilience/service_gate.hpp"
 
 namespace bv::providers {
 

@@ -1,4 +1,4 @@
-#include "sim/plan/playbook.hpp"
+#include <bitvelocity/simulation/playbook.hpp>
 
 #include "actors/providers_simulation.hpp"
 #include "actors/shared/providers/sim/wallet_book.hpp"

@@ -1,10 +1,10 @@
 #include "actors/shared/providers/sim/wallet_book.hpp"
 
+#include <bitvelocity/simulation/checker.hpp>
 #include <map>
 
 #include "actors/shop/commerce/contracts/payment.hpp"
 #include "actors/wallet/contracts/account.hpp"
-#include "sim/checkers/read_events.hpp"
 
 namespace bv::providers {
 namespace {

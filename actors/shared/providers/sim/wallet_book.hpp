@@ -1,8 +1,7 @@
 #pragma once
 
+#include <bitvelocity/simulation/checker.hpp>
 #include <memory>
-
-#include "sim/checkers/domain_book.hpp"
 
 namespace bv::providers {
 

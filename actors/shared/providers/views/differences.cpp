@@ -4,12 +4,13 @@
 
 #include "actors/shared/providers/contracts/differences.hpp"
 
+#include <bitvelocity/toolkit/listing.hpp>
+
 #include "actors/shared/providers/contracts/dispute_list.hpp"
 #include "actors/shared/providers/contracts/failed_refunds.hpp"
 #include "actors/shared/providers/providers.hpp"
 #include "actors/shared/providers/views/keys.hpp"
 #include "actors/shop/commerce/views/payment_rows.hpp"
-#include "runtime/common/listing.hpp"
 
 namespace bv::providers {
 namespace {

@@ -2,11 +2,12 @@
 //   t/<tenant>/<newest first><id>   → id
 //   p/<tenant>/<payment>            how many of its disputes are open
 
+#include <bitvelocity/toolkit/listing.hpp>
+
 #include "actors/shared/providers/contracts/dispute_list.hpp"
 #include "actors/shared/providers/providers.hpp"
 #include "actors/shared/providers/rules/dispute_revision.hpp"
 #include "actors/shared/providers/views/keys.hpp"
-#include "runtime/common/listing.hpp"
 
 namespace bv::providers {
 namespace {

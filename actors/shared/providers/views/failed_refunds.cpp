@@ -1,8 +1,9 @@
 #include "actors/shared/providers/contracts/failed_refunds.hpp"
 
+#include <bitvelocity/toolkit/listing.hpp>
+
 #include "actors/shared/providers/providers.hpp"
 #include "actors/shared/providers/views/keys.hpp"
-#include "runtime/common/listing.hpp"
 
 namespace bv::providers {
 namespace {

@@ -7,13 +7,14 @@
 //   m/<tenant>/<payment>                    how much the provider's refunds and chargebacks differ from the payment's
 //   f/<tenant>/<time><payment>/<refund>     a failed refund
 
+#include <bitvelocity/toolkit/listing.hpp>
+#include <bitvelocity/toolkit/projection.hpp>
+
 #include "actors/shared/providers/contracts/differences.hpp"
 #include "actors/shared/providers/contracts/failed_refunds.hpp"
 #include "actors/shared/providers/providers.hpp"
 #include "actors/shared/providers/views/keys.hpp"
 #include "actors/shop/commerce/contracts/payment.hpp"
-#include "runtime/common/listing.hpp"
-#include "runtime/log/interest_in.hpp"
 
 namespace bv::providers {
 namespace {

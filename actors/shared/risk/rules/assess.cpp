@@ -2,14 +2,14 @@
 
 #include <algorithm>
 #include <array>
+#include <bitvelocity/toolkit/encoding.hpp>
+#include <bitvelocity/toolkit/projection.hpp>
 #include <chrono>
 #include <cmath>
 #include <utility>
 
 #include "actors/shared/models/views/deployment.hpp"
 #include "actors/shared/risk/rules/history.hpp"
-#include "base/hash.hpp"
-#include "runtime/common/rows.hpp"
 
 namespace bv::risk {
 namespace {

@@ -2,6 +2,7 @@
 // training reads those records, so there is no second computation that could differ (docs/adr/0054-fraud-scoring.md).
 #pragma once
 
+#include <bitvelocity/aggregate.hpp>
 #include <cstdint>
 #include <optional>
 #include <span>
@@ -10,7 +11,6 @@
 
 #include "actors/shared/risk/contracts/bv_risk.hpp"
 #include "actors/shared/risk/contracts/fraud_policy.hpp"
-#include "runtime/entities/aggregate.hpp"
 
 namespace bv::risk {
 

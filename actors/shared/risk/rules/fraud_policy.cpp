@@ -1,8 +1,9 @@
 #include "actors/shared/risk/contracts/fraud_policy.hpp"
 
+#include <bitvelocity/toolkit/rules.hpp>
+
 #include "actors/risk_aggregates.hpp"
 #include "actors/shared/risk/contracts/bv_risk.hpp"
-#include "runtime/common/rolling_upgrade.hpp"
 
 namespace bv::risk::fraud_policy {
 

@@ -1,10 +1,8 @@
 #include "actors/shared/risk/rules/history.hpp"
 
 #include <algorithm>
-
-#include "base/hash.hpp"
-#include "runtime/common/currency.hpp"
-#include "runtime/common/round_sum.hpp"
+#include <bitvelocity/toolkit/encoding.hpp>
+#include <bitvelocity/toolkit/money.hpp>
 
 namespace bv::risk {
 namespace {

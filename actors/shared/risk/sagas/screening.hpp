@@ -1,13 +1,13 @@
 // How the saga of a payment follows the verdict of its assessment. An allowed payment has no `screening`.
 #pragma once
 
+#include <bitvelocity/saga.hpp>
 #include <chrono>
 #include <optional>
 #include <string>
 #include <string_view>
 
 #include "actors/shared/risk/contracts/bv_risk.hpp"
-#include "sagas/engine/call.hpp"
 
 namespace bv::risk {
 

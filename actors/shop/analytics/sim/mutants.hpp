@@ -1,8 +1,7 @@
 #pragma once
 
+#include <bitvelocity/simulation/playbook.hpp>
 #include <vector>
-
-#include "sim/hunt/mutants.hpp"
 
 namespace bv::analytics {
 

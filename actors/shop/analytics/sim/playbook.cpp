@@ -1,6 +1,7 @@
 // Compares a copy of the read model with a recount. The platform's `read_models_follow` checks the nodes' own rows.
 #include <algorithm>
 #include <bitvelocity/memory_view.hpp>
+#include <bitvelocity/simulation/playbook.hpp>
 #include <bitvelocity/system_invariant.hpp>
 
 #include "actors/analytics_simulation.hpp"
@@ -10,7 +11,6 @@
 #include "actors/shop/commerce/contracts/cart.hpp"
 #include "actors/shop/commerce/contracts/order.hpp"
 #include "actors/shop/commerce/contracts/payment.hpp"
-#include "sim/plan/public_playbook.hpp"
 
 namespace bv::analytics {
 namespace {

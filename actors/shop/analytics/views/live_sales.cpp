@@ -5,6 +5,9 @@
 #include "actors/shop/analytics/views/live_sales.hpp"
 
 #include <algorithm>
+#include <bitvelocity/mutation.hpp>
+#include <bitvelocity/toolkit/calendar.hpp>
+#include <bitvelocity/toolkit/projection.hpp>
 #include <bitvelocity/view.hpp>
 #include <bitvelocity/window.hpp>
 
@@ -13,9 +16,6 @@
 #include "actors/shop/commerce/contracts/order.hpp"
 #include "actors/shop/commerce/contracts/payment.hpp"
 #include "actors/shop/commerce/views/offers.hpp"
-#include "base/mutation.hpp"
-#include "runtime/common/calendar.hpp"
-#include "runtime/log/interest_in.hpp"
 
 namespace bv::analytics {
 namespace {

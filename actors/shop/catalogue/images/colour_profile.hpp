@@ -1,10 +1,9 @@
 #pragma once
 
+#include <bitvelocity/toolkit/basics.hpp>
 #include <cstdint>
 #include <memory>
 #include <span>
-
-#include "base/bytes.hpp"
 
 namespace bv::catalogue {
 

@@ -1,11 +1,10 @@
 #pragma once
 
+#include <bitvelocity/toolkit/basics.hpp>
 #include <cstdint>
 #include <vector>
 
 #include "actors/shop/catalogue/contracts/picture.hpp"
-#include "base/bytes.hpp"
-#include "base/result.hpp"
 
 namespace bv::catalogue {
 

@@ -2,10 +2,10 @@
 
 #include <algorithm>
 #include <array>
+#include <bitvelocity/toolkit/basics.hpp>
 #include <memory>
 
 #include "actors/shop/catalogue/images/image.hpp"
-#include "base/assert.hpp"
 
 namespace bv::catalogue {
 namespace {

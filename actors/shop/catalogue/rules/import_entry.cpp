@@ -2,9 +2,9 @@
 
 #include <algorithm>
 #include <array>
+#include <bitvelocity/toolkit/strings.hpp>
 
 #include "actors/shop/commerce/views/stock_view.hpp"
-#include "runtime/common/text.hpp"
 
 namespace bv::catalogue::product_import {
 namespace {

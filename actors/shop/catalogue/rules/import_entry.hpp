@@ -1,7 +1,8 @@
 #pragma once
 
+#include <bitvelocity/toolkit/basics.hpp>
+
 #include "actors/shop/commerce/contracts/product.hpp"
-#include "base/result.hpp"
 
 namespace bv::catalogue::product_import {
 

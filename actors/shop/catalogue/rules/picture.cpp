@@ -2,9 +2,10 @@
 
 #include "actors/shop/catalogue/contracts/picture.hpp"
 
+#include <bitvelocity/toolkit/encoding.hpp>
+
 #include "actors/catalogue_aggregates.hpp"
 #include "actors/shop/catalogue/images/image.hpp"
-#include "base/hash.hpp"
 
 namespace bv::catalogue::picture {
 namespace {

@@ -6,6 +6,9 @@
 #include "actors/shop/catalogue/contracts/product_import.hpp"
 
 #include <algorithm>
+#include <bitvelocity/aggregate.hpp>
+#include <bitvelocity/toolkit/encoding.hpp>
+#include <bitvelocity/toolkit/strings.hpp>
 #include <set>
 
 #include "actors/catalogue_aggregates.hpp"
@@ -15,9 +18,6 @@
 #include "actors/shop/catalogue/views/views.hpp"
 #include "actors/shop/commerce/views/offers.hpp"
 #include "actors/shop/commerce/views/stock_view.hpp"
-#include "base/hash.hpp"
-#include "runtime/common/text.hpp"
-#include "runtime/refusal.hpp"
 
 namespace bv::catalogue::product_import {
 namespace {

@@ -1,9 +1,9 @@
 #pragma once
 
+#include <bitvelocity/aggregate.hpp>
 #include <vector>
 
 #include "actors/shop/commerce/contracts/product.hpp"
-#include "runtime/entities/aggregate.hpp"
 
 /// The shop's own rules (actors/shop/commerce/rules/product.cpp). A listing is evolved by them and a line of an import is
 /// judged by them, so that the catalogue has no second opinion.

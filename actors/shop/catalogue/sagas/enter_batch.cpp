@@ -1,9 +1,10 @@
 // A batch of an import: each product gets its line, then the import hears of it. Nothing is taken back: a file with a
 // faulty line is mended and imported again.
 
+#include <bitvelocity/saga.hpp>
+
 #include "actors/shop/catalogue/catalogue.hpp"
 #include "actors/shop/catalogue/contracts/product_import.hpp"
-#include "sagas/engine/dsl.hpp"
 
 namespace bv::catalogue {
 namespace {

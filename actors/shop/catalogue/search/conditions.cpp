@@ -1,11 +1,11 @@
 #include "actors/shop/catalogue/search/conditions.hpp"
 
+#include <bitvelocity/toolkit/listing.hpp>
+#include <bitvelocity/toolkit/strings.hpp>
 #include <limits>
 #include <map>
 
 #include "actors/shop/commerce/views/search_terms.hpp"
-#include "runtime/common/category.hpp"
-#include "runtime/common/text.hpp"
 
 namespace bv::catalogue::search {
 

@@ -1,11 +1,11 @@
 // One pass over all families: each is counted, and is offered to the page by its variant that fits and comes first.
 
 #include <algorithm>
+#include <bitvelocity/toolkit/language.hpp>
+#include <bitvelocity/toolkit/listing.hpp>
 #include <charconv>
 
 #include "actors/shop/catalogue/search/tally.hpp"
-#include "runtime/common/listing.hpp"
-#include "runtime/common/translated.hpp"
 
 namespace bv::catalogue::search {
 namespace {

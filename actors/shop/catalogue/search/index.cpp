@@ -1,10 +1,9 @@
 #include "actors/shop/catalogue/search/index.hpp"
 
+#include <bitvelocity/toolkit/listing.hpp>
+#include <bitvelocity/toolkit/strings.hpp>
 #include <charconv>
 #include <cmath>
-
-#include "runtime/common/category.hpp"
-#include "runtime/common/text.hpp"
 
 namespace bv::catalogue::search {
 namespace {

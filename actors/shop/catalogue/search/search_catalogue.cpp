@@ -2,6 +2,7 @@
 // read model knows, and needs nobody to tell it.
 
 #include <algorithm>
+#include <bitvelocity/toolkit/listing.hpp>
 #include <map>
 #include <mutex>
 #include <shared_mutex>
@@ -9,7 +10,6 @@
 #include "actors/shop/catalogue/catalogue.hpp"
 #include "actors/shop/catalogue/search/index.hpp"
 #include "actors/shop/catalogue/views/views.hpp"
-#include "runtime/common/listing.hpp"
 
 namespace bv::catalogue {
 namespace {

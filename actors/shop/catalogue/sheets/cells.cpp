@@ -7,12 +7,10 @@
 
 #include <algorithm>
 #include <array>
+#include <bitvelocity/toolkit/calendar.hpp>
+#include <bitvelocity/toolkit/money.hpp>
+#include <bitvelocity/toolkit/strings.hpp>
 #include <memory>
-
-#include "runtime/common/calendar.hpp"
-#include "runtime/common/currency.hpp"
-#include "runtime/common/money.hpp"
-#include "runtime/common/text.hpp"
 
 namespace bv::catalogue::sheets {
 namespace {

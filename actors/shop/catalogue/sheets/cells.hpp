@@ -1,12 +1,11 @@
 #pragma once
 
+#include <bitvelocity/toolkit/basics.hpp>
 #include <optional>
 #include <string>
 #include <string_view>
 
-#include "base/result.hpp"
 #include "base/schema/common.hpp"
-#include "base/time.hpp"
 
 /// What is in a cell of a spreadsheet, as it writes it here or there. What can mean two things is refused unless the
 /// habits say which. Errors: `bad_number`, `bad_money`, `bad_date`, `bad_yes_no`, `ambiguous`, and of currencies.

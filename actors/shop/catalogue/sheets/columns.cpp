@@ -2,11 +2,9 @@
 
 #include <algorithm>
 #include <array>
+#include <bitvelocity/toolkit/csv.hpp>
+#include <bitvelocity/toolkit/strings.hpp>
 #include <charconv>
-
-#include "base/text/csv.hpp"
-#include "base/text/split.hpp"
-#include "runtime/common/text.hpp"
 
 namespace bv::catalogue::sheets {
 namespace {

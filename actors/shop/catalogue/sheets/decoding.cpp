@@ -2,9 +2,9 @@
 #include <unicode/unistr.h>
 
 #include <algorithm>
+#include <bitvelocity/toolkit/csv.hpp>
 
 #include "actors/shop/catalogue/sheets/reader.hpp"
-#include "base/text/byte_order_mark.hpp"
 
 namespace bv::catalogue::sheets {
 namespace {

@@ -1,12 +1,12 @@
 #include "actors/shop/catalogue/sheets/export_row.hpp"
 
 #include <algorithm>
+#include <bitvelocity/toolkit/encoding.hpp>
+#include <bitvelocity/toolkit/money.hpp>
+#include <bitvelocity/toolkit/strings.hpp>
 #include <cmath>
 
 #include "actors/shop/catalogue/sheets/html_text.hpp"
-#include "base/hash.hpp"
-#include "runtime/common/money.hpp"
-#include "runtime/common/text.hpp"
 
 namespace bv::catalogue::sheets {
 namespace {

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <bitvelocity/toolkit/csv.hpp>
 #include <initializer_list>
 #include <optional>
 #include <string>
@@ -7,7 +8,6 @@
 #include <vector>
 
 #include "actors/shop/catalogue/sheets/reader.hpp"
-#include "base/text/csv.hpp"
 
 /// What the readers of Shopify and WooCommerce exports share: they find columns by name, fit values to the limits of a
 /// product, and record each adjustment.

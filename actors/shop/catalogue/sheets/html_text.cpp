@@ -7,9 +7,8 @@
 
 #include <algorithm>
 #include <array>
+#include <bitvelocity/toolkit/basics.hpp>
 #include <memory>
-
-#include "base/assert.hpp"
 
 namespace bv::catalogue::sheets {
 namespace {

@@ -1,12 +1,12 @@
 #include "actors/shop/catalogue/sheets/reader.hpp"
 
 #include <algorithm>
+#include <bitvelocity/toolkit/contract.hpp>
+#include <bitvelocity/toolkit/csv.hpp>
+#include <bitvelocity/toolkit/strings.hpp>
 #include <set>
 
 #include "actors/shop/catalogue/sheets/exports.hpp"
-#include "base/schema/json/json.hpp"
-#include "base/text/csv.hpp"
-#include "runtime/common/text.hpp"
 
 namespace bv::catalogue::sheets {
 namespace {

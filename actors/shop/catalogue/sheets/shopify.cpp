@@ -6,10 +6,10 @@
 
 #include <algorithm>
 #include <array>
+#include <bitvelocity/toolkit/strings.hpp>
 #include <span>
 
 #include "actors/shop/catalogue/sheets/exports.hpp"
-#include "runtime/common/text.hpp"
 
 namespace bv::catalogue::sheets {
 namespace {

@@ -1,12 +1,12 @@
 #include <algorithm>
+#include <bitvelocity/toolkit/csv.hpp>
+#include <bitvelocity/toolkit/money.hpp>
+#include <bitvelocity/toolkit/strings.hpp>
 #include <map>
 #include <set>
 
 #include "actors/shop/catalogue/sheets/columns.hpp"
 #include "actors/shop/commerce/views/stock_view.hpp"
-#include "base/text/csv.hpp"
-#include "base/text/split.hpp"
-#include "runtime/common/money.hpp"
 
 namespace bv::catalogue::sheets {
 namespace {

@@ -5,10 +5,10 @@
 
 #include <algorithm>
 #include <array>
+#include <bitvelocity/toolkit/strings.hpp>
 
 #include "actors/shop/catalogue/sheets/exports.hpp"
 #include "actors/shop/catalogue/sheets/html_text.hpp"
-#include "runtime/common/text.hpp"
 
 namespace bv::catalogue::sheets {
 namespace {

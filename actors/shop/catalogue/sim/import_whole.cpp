@@ -2,11 +2,10 @@
 
 #include "actors/shop/catalogue/sim/import_whole.hpp"
 
+#include <bitvelocity/simulation/checker.hpp>
 #include <map>
 
 #include "actors/shop/catalogue/contracts/product_import.hpp"
-#include "sim/checkers/invariant.hpp"
-#include "sim/checkers/read_events.hpp"
 
 namespace bv::catalogue {
 namespace {

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "sim/plan/playbook.hpp"
+#include <bitvelocity/simulation/playbook.hpp>
 
 namespace bv::catalogue {
 

@@ -1,4 +1,4 @@
-#include "sim/plan/playbook.hpp"
+#include <bitvelocity/simulation/playbook.hpp>
 
 #include "actors/catalogue_simulation.hpp"
 #include "actors/shop/catalogue/sim/import_whole.hpp"

@@ -1,12 +1,13 @@
 // A product as a customer sees it. Its date, its sale, its stock and its pictures are judged when it is read.
 
+#include <bitvelocity/toolkit/language.hpp>
+#include <bitvelocity/toolkit/listing.hpp>
+#include <bitvelocity/toolkit/money.hpp>
+
 #include "actors/shop/catalogue/views/views.hpp"
 #include "actors/shop/commerce/views/offers.hpp"
 #include "actors/shop/commerce/views/sale_index.hpp"
 #include "actors/shop/commerce/views/stock_view.hpp"
-#include "runtime/common/listing.hpp"
-#include "runtime/common/money.hpp"
-#include "runtime/common/translated.hpp"
 
 namespace bv::catalogue {
 namespace {

@@ -7,10 +7,11 @@
 
 #include "actors/shop/catalogue/contracts/import_faults.hpp"
 
+#include <bitvelocity/toolkit/contract.hpp>
+#include <bitvelocity/toolkit/listing.hpp>
+
 #include "actors/shop/catalogue/contracts/picture_view.hpp"
 #include "actors/shop/catalogue/views/views.hpp"
-#include "base/schema/ordinal.hpp"
-#include "runtime/common/listing.hpp"
 
 namespace bv::catalogue {
 namespace {

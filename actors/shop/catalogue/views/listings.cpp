@@ -8,14 +8,14 @@
 //   s/…, e/…                           the sales (commerce/views/sale_index.cpp)
 
 #include <algorithm>
+#include <bitvelocity/toolkit/listing.hpp>
+#include <bitvelocity/toolkit/strings.hpp>
 
 #include "actors/shop/catalogue/rules/product_rules.hpp"
 #include "actors/shop/catalogue/views/views.hpp"
 #include "actors/shop/commerce/views/sale_index.hpp"
 #include "actors/shop/commerce/views/search_terms.hpp"
 #include "actors/shop/commerce/views/stock_view.hpp"
-#include "runtime/common/listing.hpp"
-#include "runtime/common/text.hpp"
 
 namespace bv::catalogue {
 namespace {

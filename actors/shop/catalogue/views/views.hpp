@@ -1,13 +1,12 @@
 #pragma once
 
+#include <bitvelocity/toolkit/projection.hpp>
 #include <memory>
 #include <optional>
 #include <string_view>
 
 #include "actors/shop/catalogue/contracts/browse.hpp"
 #include "actors/shop/catalogue/contracts/listing.hpp"
-#include "runtime/common/query_of.hpp"
-#include "runtime/common/rows.hpp"
 
 namespace bv::catalogue {
 

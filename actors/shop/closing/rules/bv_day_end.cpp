@@ -3,10 +3,11 @@
 
 #include "actors/shop/closing/contracts/bv_day_end.hpp"
 
+#include <bitvelocity/mutation.hpp>
+#include <bitvelocity/toolkit/rules.hpp>
+
 #include "actors/closing_aggregates.hpp"
 #include "actors/shop/closing/rules/days.hpp"
-#include "base/mutation.hpp"
-#include "runtime/common/rolling_upgrade.hpp"
 
 namespace bv::closing::bv_day_end {
 namespace {

@@ -1,11 +1,10 @@
 #include "actors/shop/closing/rules/days.hpp"
 
 #include <algorithm>
+#include <bitvelocity/mutation.hpp>
+#include <bitvelocity/toolkit/calendar.hpp>
 #include <chrono>
 #include <tuple>
-
-#include "base/mutation.hpp"
-#include "runtime/common/calendar.hpp"
 
 namespace bv::closing::bv_day_end {
 

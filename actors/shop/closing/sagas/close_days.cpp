@@ -7,6 +7,7 @@
 
 #include <array>
 #include <bitvelocity/schedule.hpp>
+#include <bitvelocity/toolkit/calendar.hpp>
 #include <bitvelocity/workflow.hpp>
 #include <chrono>
 
@@ -14,7 +15,6 @@
 #include "actors/shop/closing/closing.hpp"
 #include "actors/shop/closing/contracts/bv_closing.hpp"
 #include "actors/shop/closing/rules/days.hpp"
-#include "runtime/common/calendar.hpp"
 
 namespace bv::closing {
 namespace {

@@ -2,11 +2,11 @@
 
 #include <algorithm>
 #include <bitvelocity/saga.hpp>
+#include <bitvelocity/toolkit/letters.hpp>
+#include <bitvelocity/toolkit/money.hpp>
 
 #include "actors/shop/closing/closing.hpp"
 #include "actors/shop/closing/contracts/bv_day_end.hpp"
-#include "protocols/notifications/domain/contracts/letter.hpp"
-#include "runtime/common/money.hpp"
 
 namespace bv::closing {
 namespace {

@@ -1,6 +1,8 @@
 // What must hold of closed days under any fault.
 
+#include <bitvelocity/simulation/playbook.hpp>
 #include <bitvelocity/system_invariant.hpp>
+#include <bitvelocity/toolkit/letters.hpp>
 #include <map>
 #include <vector>
 
@@ -8,8 +10,6 @@
 #include "actors/shop/closing/contracts/bv_day_end.hpp"
 #include "actors/shop/closing/sim/mutants.hpp"
 #include "actors/shop/commerce/contracts/order.hpp"
-#include "protocols/notifications/domain/contracts/letter.hpp"
-#include "sim/plan/public_playbook.hpp"
 
 namespace bv::closing {
 namespace {

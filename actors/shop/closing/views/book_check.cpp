@@ -5,6 +5,8 @@
 // an entry counts on the day on which the report counts its order, and on its own day only if the report lacks it.
 
 #include <algorithm>
+#include <bitvelocity/toolkit/listing.hpp>
+#include <bitvelocity/toolkit/rules.hpp>
 #include <chrono>
 #include <limits>
 
@@ -19,8 +21,6 @@
 #include "actors/shop/commerce/views/sales.hpp"
 #include "actors/wallet/rules/account_names.hpp"
 #include "actors/wallet/views/accounts.hpp"
-#include "runtime/common/listing.hpp"
-#include "runtime/common/rejection.hpp"
 
 namespace bv::closing {
 namespace {

@@ -1,14 +1,14 @@
 #include "actors/shop/closing/views/closed_days.hpp"
 
+#include <bitvelocity/mutation.hpp>
+#include <bitvelocity/toolkit/listing.hpp>
+#include <bitvelocity/toolkit/projection.hpp>
 #include <chrono>
 
 #include "actors/shop/closing/contracts/bv_closing.hpp"
 #include "actors/shop/closing/rules/days.hpp"
 #include "actors/shop/commerce/contracts/payment.hpp"
 #include "actors/shop/commerce/views/sales.hpp"
-#include "base/mutation.hpp"
-#include "runtime/common/listing.hpp"
-#include "runtime/log/interest_in.hpp"
 
 namespace bv::closing {
 namespace {

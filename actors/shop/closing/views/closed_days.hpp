@@ -5,11 +5,9 @@
 //   e/<tenant>/<time><payment>/<refund>   a refund of a payment
 #pragma once
 
+#include <bitvelocity/toolkit/projection.hpp>
 #include <memory>
 #include <string_view>
-
-#include "runtime/common/query_of.hpp"
-#include "runtime/common/rows.hpp"
 
 namespace bv::closing {
 

@@ -2,12 +2,11 @@
 
 #include <algorithm>
 #include <array>
+#include <bitvelocity/toolkit/language.hpp>
+#include <bitvelocity/toolkit/rules.hpp>
+#include <bitvelocity/toolkit/strings.hpp>
 
 #include "actors/shop/commerce/rules/pricing/regions.hpp"
-#include "base/text/split.hpp"
-#include "runtime/common/local_text.hpp"
-#include "runtime/common/rejection.hpp"
-#include "runtime/common/text.hpp"
 
 namespace bv::commerce {
 namespace {

@@ -1,12 +1,12 @@
 #pragma once
 
+#include <bitvelocity/toolkit/basics.hpp>
 #include <functional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "actors/shop/commerce/contracts/address.hpp"
-#include "base/result.hpp"
 
 namespace bv::commerce {
 

@@ -2,6 +2,8 @@
 // advises. That stock is really there is settled by the reservation in the checkout saga; that the price is
 // the one that the shopper saw is settled here, at checkout.
 
+#include <bitvelocity/aggregate.hpp>
+#include <bitvelocity/mutation.hpp>
 #include <chrono>
 
 #include "actors/shared/risk/rules/history.hpp"
@@ -11,8 +13,6 @@
 #include "actors/shop/commerce/rules/pricing/goods.hpp"
 #include "actors/shop/commerce/rules/shop_rules.hpp"
 #include "actors/shop/commerce/views/orders_by_customer.hpp"
-#include "base/mutation.hpp"
-#include "runtime/refusal.hpp"
 
 namespace bv::commerce::cart {
 

@@ -3,6 +3,7 @@
 #include "actors/shop/commerce/rules/cart_checkout.hpp"
 
 #include <algorithm>
+#include <bitvelocity/toolkit/strings.hpp>
 
 #include "actors/shop/commerce/rules/address.hpp"
 #include "actors/shop/commerce/rules/payments/payment_methods.hpp"
@@ -11,7 +12,6 @@
 #include "actors/shop/commerce/rules/pricing/taxes.hpp"
 #include "actors/shop/commerce/rules/shop_rules.hpp"
 #include "actors/shop/commerce/views/offers.hpp"
-#include "runtime/common/text.hpp"
 
 namespace bv::commerce::cart {
 namespace {

@@ -1,8 +1,9 @@
 #pragma once
 
+#include <bitvelocity/aggregate.hpp>
+
 #include "actors/shared/risk/rules/assess.hpp"
 #include "actors/shop/commerce/contracts/cart.hpp"
-#include "runtime/entities/aggregate.hpp"
 
 namespace bv::commerce::cart {
 

@@ -8,16 +8,15 @@
 // don't take it, or send it back, it is written off.
 
 #include <algorithm>
+#include <bitvelocity/aggregate.hpp>
+#include <bitvelocity/mutation.hpp>
+#include <bitvelocity/toolkit/basics.hpp>
 
 #include "actors/shop/commerce/commerce.hpp"
 #include "actors/shop/commerce/contracts/inventory.hpp"
 #include "actors/shop/commerce/rules/inventory_limits.hpp"
 #include "actors/shop/commerce/rules/shelf_stock.hpp"
 #include "actors/shop/commerce/rules/shop_rules.hpp"
-#include "base/assert.hpp"
-#include "base/mutation.hpp"
-#include "base/overloaded.hpp"
-#include "runtime/refusal.hpp"
 
 namespace bv::commerce::inventory {
 namespace {

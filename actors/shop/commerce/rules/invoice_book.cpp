@@ -1,11 +1,11 @@
 // The numbers of invoices and credit notes.
 
 #include <algorithm>
+#include <bitvelocity/toolkit/rules.hpp>
 
 #include "actors/shop/commerce/commerce.hpp"
 #include "actors/shop/commerce/contracts/invoice_book.hpp"
 #include "actors/shop/commerce/views/offers.hpp"
-#include "runtime/mirror/forced_promotion.hpp"
 
 namespace bv::commerce::invoice_book {
 namespace {

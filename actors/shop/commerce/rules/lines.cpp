@@ -1,10 +1,10 @@
 #include "actors/shop/commerce/rules/lines.hpp"
 
+#include <bitvelocity/toolkit/basics.hpp>
+#include <bitvelocity/toolkit/rules.hpp>
 #include <string>
 
 #include "actors/shop/commerce/rules/shop_rules.hpp"
-#include "base/assert.hpp"
-#include "runtime/common/rejection.hpp"
 
 namespace bv::commerce {
 

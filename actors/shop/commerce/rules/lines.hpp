@@ -1,12 +1,12 @@
 #pragma once
 
+#include <bitvelocity/aggregate.hpp>
+#include <bitvelocity/toolkit/basics.hpp>
+#include <bitvelocity/toolkit/money.hpp>
 #include <cstddef>
 #include <cstdint>
 
 #include "actors/shop/commerce/contracts/line.hpp"
-#include "base/keyed_list.hpp"
-#include "runtime/common/money.hpp"
-#include "runtime/entities/aggregate.hpp"
 
 namespace bv::commerce {
 

@@ -5,6 +5,7 @@
 // Parcels and returns are decided in orders/.
 
 #include <algorithm>
+#include <bitvelocity/mutation.hpp>
 #include <chrono>
 
 #include "actors/shop/commerce/commerce.hpp"
@@ -15,7 +16,6 @@
 #include "actors/shop/commerce/rules/payments/payment_methods.hpp"
 #include "actors/shop/commerce/rules/shop_rules.hpp"
 #include "actors/shop/commerce/views/orders_by_customer.hpp"
-#include "base/mutation.hpp"
 
 namespace bv::commerce::order {
 

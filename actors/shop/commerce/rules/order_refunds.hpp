@@ -1,11 +1,11 @@
 #pragma once
 
+#include <bitvelocity/toolkit/basics.hpp>
+#include <bitvelocity/toolkit/encoding.hpp>
 #include <string>
 
 #include "actors/shop/commerce/contracts/order.hpp"
 #include "actors/shop/commerce/rules/lines.hpp"
-#include "base/hash.hpp"
-#include "base/keyed_list.hpp"
 
 /// What of an order can go back, in goods and in money.
 namespace bv::commerce::order {

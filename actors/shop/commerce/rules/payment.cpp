@@ -2,6 +2,8 @@
 // sees to it that none is taken twice, and that never more goes back than was taken.
 
 #include <algorithm>
+#include <bitvelocity/aggregate.hpp>
+#include <bitvelocity/toolkit/money.hpp>
 #include <chrono>
 #include <initializer_list>
 
@@ -12,8 +14,6 @@
 #include "actors/shop/commerce/rules/refunds/refunds.hpp"
 #include "actors/shop/commerce/rules/shop_rules.hpp"
 #include "actors/shop/commerce/views/orders_by_customer.hpp"
-#include "runtime/common/money.hpp"
-#include "runtime/refusal.hpp"
 
 namespace bv::commerce::payment {
 namespace {

@@ -3,15 +3,14 @@
 #include "actors/shop/commerce/contracts/product.hpp"
 
 #include <algorithm>
+#include <bitvelocity/aggregate.hpp>
+#include <bitvelocity/toolkit/money.hpp>
+#include <bitvelocity/toolkit/strings.hpp>
 #include <set>
 
 #include "actors/shop/commerce/commerce.hpp"
 #include "actors/shop/commerce/rules/shop_rules.hpp"
 #include "actors/shop/commerce/views/stock_view.hpp"
-#include "runtime/common/currency.hpp"
-#include "runtime/common/money.hpp"
-#include "runtime/common/text.hpp"
-#include "runtime/refusal.hpp"
 
 namespace bv::commerce::product {
 namespace {

@@ -1,14 +1,14 @@
 // A promotion. Carts price by what a read model says of it; whether a use is left is decided here, by one actor.
 
 #include <algorithm>
+#include <bitvelocity/mutation.hpp>
+#include <bitvelocity/toolkit/money.hpp>
 
 #include "actors/shop/commerce/commerce.hpp"
 #include "actors/shop/commerce/contracts/promotion.hpp"
 #include "actors/shop/commerce/rules/address.hpp"
 #include "actors/shop/commerce/rules/pricing/promotion_uses.hpp"
 #include "actors/shop/commerce/views/offers.hpp"
-#include "base/mutation.hpp"
-#include "runtime/common/currency.hpp"
 
 namespace bv::commerce::promotion {
 namespace {

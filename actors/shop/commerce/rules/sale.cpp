@@ -2,6 +2,8 @@
 // read model, so a refusal is not held up, and writes nothing. Claims end in the order in which they were made.
 
 #include <algorithm>
+#include <bitvelocity/aggregate.hpp>
+#include <bitvelocity/mutation.hpp>
 
 #include "actors/shop/commerce/commerce.hpp"
 #include "actors/shop/commerce/contracts/sale.hpp"
@@ -9,8 +11,6 @@
 #include "actors/shop/commerce/rules/shop_rules.hpp"
 #include "actors/shop/commerce/views/offers.hpp"
 #include "actors/shop/commerce/views/stock_view.hpp"
-#include "base/mutation.hpp"
-#include "runtime/refusal.hpp"
 
 namespace bv::commerce::sale {
 namespace {

@@ -1,8 +1,7 @@
 #pragma once
 
+#include <bitvelocity/toolkit/rules.hpp>
 #include <vector>
-
-#include "runtime/gateway.hpp"
 
 namespace bv::commerce {
 

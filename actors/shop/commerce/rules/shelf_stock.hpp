@@ -4,9 +4,9 @@
 #pragma once
 
 #include <algorithm>
+#include <bitvelocity/mutation.hpp>
 
 #include "actors/shop/commerce/contracts/inventory.hpp"
-#include "base/mutation.hpp"
 
 namespace bv::commerce::inventory {
 

@@ -1,6 +1,9 @@
 // The shop's terms. Their codes are stored as they are compared, so that no order has to tidy them.
 
 #include <algorithm>
+#include <bitvelocity/toolkit/calendar.hpp>
+#include <bitvelocity/toolkit/language.hpp>
+#include <bitvelocity/toolkit/money.hpp>
 #include <map>
 #include <tuple>
 
@@ -10,9 +13,6 @@
 #include "actors/shop/commerce/rules/pricing/regions.hpp"
 #include "actors/shop/commerce/rules/shop_rules.hpp"
 #include "actors/shop/commerce/views/offers.hpp"
-#include "runtime/common/calendar.hpp"
-#include "runtime/common/currency.hpp"
-#include "runtime/common/local_text.hpp"
 
 namespace bv::commerce::shop {
 namespace {

@@ -1,16 +1,14 @@
 #include "actors/shop/commerce/rules/shop_rules.hpp"
 
 #include <algorithm>
+#include <bitvelocity/toolkit/money.hpp>
+#include <bitvelocity/toolkit/rules.hpp>
 #include <limits>
 #include <map>
 #include <set>
 
 #include "actors/shop/commerce/rules/inventory_limits.hpp"
 #include "actors/shop/commerce/rules/lines.hpp"
-#include "runtime/common/amounts.hpp"
-#include "runtime/common/money.hpp"
-#include "runtime/common/rejection.hpp"
-#include "runtime/common/round_sum.hpp"
 
 namespace bv::commerce {
 namespace {

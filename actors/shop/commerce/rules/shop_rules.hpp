@@ -1,14 +1,13 @@
 #pragma once
 
+#include <bitvelocity/aggregate.hpp>
+#include <bitvelocity/toolkit/basics.hpp>
+#include <bitvelocity/toolkit/config.hpp>
 #include <cstdint>
 #include <string>
 #include <vector>
 
 #include "actors/shop/commerce/contracts/shop_settings.hpp"
-#include "base/config/table.hpp"
-#include "base/time.hpp"
-#include "runtime/entities/aggregate.hpp"
-#include "runtime/settings.hpp"
 
 namespace bv::commerce {
 

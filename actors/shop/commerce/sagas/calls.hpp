@@ -1,6 +1,8 @@
 // What the shop's sagas have in common.
 #pragma once
 
+#include <bitvelocity/saga.hpp>
+#include <bitvelocity/toolkit/strings.hpp>
 #include <string>
 
 #include "actors/shared/risk/sagas/screening.hpp"
@@ -13,8 +15,6 @@
 #include "actors/shop/commerce/contracts/sale.hpp"
 #include "actors/shop/commerce/sagas/commerce_sagas.hpp"
 #include "actors/shop/commerce/sagas/money.hpp"
-#include "runtime/common/text.hpp"
-#include "sagas/engine/dsl.hpp"
 
 namespace bv::commerce_sagas {
 

@@ -9,10 +9,11 @@
 // An order that fraud scoring holds waits for its review after it is confirmed, when nothing expires any more, and before
 // the capture. See docs/adr/0054-fraud-scoring.md.
 
+#include <bitvelocity/mutation.hpp>
+#include <bitvelocity/toolkit/rules.hpp>
+
 #include "actors/shop/commerce/rules/orders/number.hpp"
 #include "actors/shop/commerce/sagas/calls.hpp"
-#include "base/mutation.hpp"
-#include "runtime/upgrading.hpp"
 
 namespace bv::commerce_sagas {
 namespace {

@@ -1,12 +1,10 @@
 #pragma once
 
+#include <bitvelocity/domain.hpp>
+#include <bitvelocity/saga.hpp>
 #include <memory>
 #include <string_view>
 #include <vector>
-
-#include "sagas/engine/definition.hpp"
-#include "sagas/engine/delivery.hpp"
-#include "sagas/engine/reaction.hpp"
 
 namespace bv::commerce_sagas {
 

@@ -1,8 +1,9 @@
 // An exchange: other goods are set aside for those that have come back. No money moves.
 
+#include <bitvelocity/toolkit/rules.hpp>
+
 #include "actors/shop/commerce/rules/order_refunds.hpp"
 #include "actors/shop/commerce/sagas/calls.hpp"
-#include "runtime/upgrading.hpp"
 
 namespace bv::commerce_sagas {
 namespace {

@@ -1,9 +1,9 @@
+#include <bitvelocity/toolkit/contract.hpp>
 #include <chrono>
 
 #include "actors/shop/commerce/contracts/invoice_book.hpp"
 #include "actors/shop/commerce/sagas/calls.hpp"
 #include "actors/shop/commerce/views/offers.hpp"
-#include "base/schema/ordinal.hpp"
 
 namespace bv::commerce_sagas {
 namespace {

@@ -4,11 +4,11 @@
 #include "actors/shop/commerce/sagas/pay_out.hpp"
 
 #include <algorithm>
+#include <bitvelocity/toolkit/basics.hpp>
+#include <bitvelocity/toolkit/encoding.hpp>
 
 #include "actors/shop/commerce/rules/order_refunds.hpp"
 #include "actors/shop/commerce/sagas/calls.hpp"
-#include "base/assert.hpp"
-#include "base/hash.hpp"
 
 namespace bv::commerce_sagas {
 namespace {

@@ -2,12 +2,12 @@
 #pragma once
 
 #include <array>
+#include <bitvelocity/saga.hpp>
 #include <string>
 #include <string_view>
 
 #include "actors/shared/processor/contracts/payment_processor.hpp"
 #include "actors/shop/commerce/contracts/payment.hpp"
-#include "sagas/engine/dsl.hpp"
 
 namespace bv::commerce_sagas {
 

@@ -1,8 +1,9 @@
+#include <bitvelocity/toolkit/accounts.hpp>
+
 #include "actors/shop/commerce/contracts/product.hpp"
 #include "actors/shop/commerce/contracts/sale_ticker.hpp"
 #include "actors/shop/commerce/rules/order_refunds.hpp"
 #include "actors/shop/commerce/sagas/calls.hpp"
-#include "protocols/identity/contracts/person.hpp"
 
 namespace bv::commerce_sagas {
 namespace {

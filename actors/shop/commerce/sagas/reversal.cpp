@@ -2,10 +2,11 @@
 // cancels; the merchant's refunds are made on the payment, as those of a clerk, and each refund there is paid
 // out and told to the order. The checkout comes to its end first, so that two sagas never pull at one order.
 
+#include <bitvelocity/mutation.hpp>
+
 #include "actors/shop/commerce/rules/order_refunds.hpp"
 #include "actors/shop/commerce/sagas/calls.hpp"
 #include "actors/shop/commerce/sagas/pay_out.hpp"
-#include "base/mutation.hpp"
 
 namespace bv::commerce_sagas {
 namespace {

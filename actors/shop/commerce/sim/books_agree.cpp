@@ -1,6 +1,7 @@
 // Reports and invoices, held against the events of orders. That orders agree with payments, and these with the processor,
 // `sagas_end` and `money_conserved` see to.
 
+#include <bitvelocity/simulation/checker.hpp>
 #include <map>
 #include <set>
 
@@ -8,7 +9,6 @@
 #include "actors/shop/commerce/contracts/invoice_book.hpp"
 #include "actors/shop/commerce/contracts/order.hpp"
 #include "actors/shop/commerce/sim/invariants.hpp"
-#include "sim/checkers/read_events.hpp"
 
 namespace bv::sim {
 namespace {

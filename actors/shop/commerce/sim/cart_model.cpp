@@ -2,11 +2,10 @@
 
 #include <algorithm>
 #include <array>
+#include <bitvelocity/simulation/checker.hpp>
+#include <bitvelocity/toolkit/encoding.hpp>
 #include <set>
 #include <string_view>
-
-#include "base/hash.hpp"
-#include "sim/checkers/read_events.hpp"
 
 namespace bv::sim {
 namespace {

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <bitvelocity/simulation/checker.hpp>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -8,7 +9,6 @@
 #include <vector>
 
 #include "actors/shop/commerce/contracts/cart.hpp"
-#include "sim/checkers/entity_history.hpp"
 
 namespace bv::sim {
 

@@ -1,9 +1,9 @@
 #include "actors/shop/commerce/sim/commerce_fold.hpp"
 
 #include <algorithm>
+#include <bitvelocity/simulation/checker.hpp>
 
 #include "actors/shared/risk/rules/history.hpp"
-#include "sim/checkers/read_events.hpp"
 
 namespace bv::sim {
 namespace {

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <bitvelocity/toolkit/basics.hpp>
 #include <chrono>
 #include <string_view>
 
@@ -7,7 +8,6 @@
 #include "actors/shop/commerce/contracts/inventory.hpp"
 #include "actors/shop/commerce/contracts/order.hpp"
 #include "actors/shop/commerce/contracts/payment.hpp"
-#include "base/time.hpp"
 
 /// What the shop's events say, by the contracts' own words. Written a second time on purpose: the
 /// aggregates' `evolve` is what is to be judged. Bears any sequence of events, sensible or not.

@@ -1,7 +1,8 @@
 #include "actors/shop/commerce/sim/contradictions.hpp"
 
+#include <bitvelocity/toolkit/encoding.hpp>
+
 #include "actors/shop/commerce/contracts/checkout.hpp"
-#include "base/hash.hpp"
 
 namespace bv::sim {
 namespace {

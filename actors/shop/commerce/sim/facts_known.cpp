@@ -1,6 +1,7 @@
 // Decisions look facts up that trail the truth. None may refuse by what they don't show
 // yet: what was there when the command was sent is there for it, on whichever node.
 
+#include <bitvelocity/simulation/checker.hpp>
 #include <map>
 #include <optional>
 #include <string>
@@ -9,7 +10,6 @@
 #include "actors/shop/commerce/contracts/cart.hpp"
 #include "actors/shop/commerce/contracts/product.hpp"
 #include "actors/shop/commerce/sim/invariants.hpp"
-#include "sim/checkers/read_events.hpp"
 
 namespace bv::sim {
 namespace {

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "sim/checkers/invariant.hpp"
+#include <bitvelocity/simulation/checker.hpp>
 
 /// What must hold of a shop whatever happens; each is in a file of its own.
 namespace bv::sim {

@@ -1,5 +1,6 @@
 // Coupons and quotas are neither oversold nor undersold. Counted from the events, with other books than theirs.
 
+#include <bitvelocity/simulation/checker.hpp>
 #include <map>
 #include <set>
 
@@ -7,7 +8,6 @@
 #include "actors/shop/commerce/contracts/promotion.hpp"
 #include "actors/shop/commerce/contracts/sale.hpp"
 #include "actors/shop/commerce/sim/invariants.hpp"
-#include "sim/checkers/read_events.hpp"
 
 namespace bv::sim {
 namespace {

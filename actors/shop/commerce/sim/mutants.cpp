@@ -1,7 +1,5 @@
 // What the rules of the shop can do wrong, and which of its scenarios show the platform's bugs.
-#include "sim/hunt/mutants.hpp"
-
-#include "sim/plan/playbook.hpp"
+#include <bitvelocity/simulation/playbook.hpp>
 
 namespace bv::sim {
 

@@ -1,11 +1,11 @@
 // Every unit that was ever on a shelf is available, reserved or sold. Counted here from the events alone,
 // and with other books than the aggregate's: what was stocked, which reservations are open, what is sold.
 
+#include <bitvelocity/simulation/checker.hpp>
 #include <map>
 
 #include "actors/shop/commerce/contracts/inventory.hpp"
 #include "actors/shop/commerce/sim/invariants.hpp"
-#include "sim/checkers/read_events.hpp"
 
 namespace bv::sim {
 namespace {

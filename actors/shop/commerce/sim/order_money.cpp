@@ -1,6 +1,7 @@
 // The shop's part of `money_conserved`: what an order is worth is what is asked, taken, and given back of it, once. That
 // the processor says the same, the simulator looks after (sim/checkers/money_conserved.cpp).
 
+#include <bitvelocity/simulation/checker.hpp>
 #include <map>
 #include <optional>
 #include <string>
@@ -10,7 +11,6 @@
 #include "actors/shop/commerce/contracts/order.hpp"
 #include "actors/shop/commerce/contracts/payment.hpp"
 #include "actors/shop/commerce/sim/invariants.hpp"
-#include "sim/checkers/read_events.hpp"
 
 namespace bv::sim {
 namespace {

@@ -1,4 +1,4 @@
-#include "sim/plan/playbook.hpp"
+#include <bitvelocity/simulation/playbook.hpp>
 
 #include "actors/commerce_simulation.hpp"
 #include "actors/shop/commerce/sim/cart_model.hpp"
@@ -9,7 +9,6 @@
 #include "actors/shop/commerce/sim/shop_book.hpp"
 #include "actors/shop/commerce/sim/unknown_goods.hpp"
 #include "actors/shop/commerce/sim/workload.hpp"
-#include "sim/hunt/mutants.hpp"
 
 namespace bv::sim {
 

@@ -1,10 +1,9 @@
 #pragma once
 
+#include <bitvelocity/simulation/playbook.hpp>
 #include <cstdint>
 #include <string>
 #include <vector>
-
-#include "sim/plan/playbook.hpp"
 
 namespace bv::sim {
 

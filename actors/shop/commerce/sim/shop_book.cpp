@@ -1,13 +1,13 @@
 #include "actors/shop/commerce/sim/shop_book.hpp"
 
 #include <algorithm>
+#include <bitvelocity/simulation/checker.hpp>
 #include <optional>
 #include <type_traits>
 
 #include "actors/shop/commerce/contracts/checkout.hpp"
 #include "actors/shop/commerce/contracts/product.hpp"
 #include "actors/shop/commerce/sim/contradictions.hpp"
-#include "sim/checkers/read_events.hpp"
 
 namespace bv::sim {
 namespace {

@@ -1,12 +1,12 @@
 #pragma once
 
+#include <bitvelocity/simulation/checker.hpp>
 #include <map>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "actors/shop/commerce/sim/commerce_fold.hpp"
-#include "sim/checkers/saga_book.hpp"
 
 namespace bv::sim {
 

@@ -1,18 +1,15 @@
 #include "actors/shop/commerce/sim/unknown_goods.hpp"
 
 #include <algorithm>
+#include <bitvelocity/simulation/playbook.hpp>
+#include <bitvelocity/simulation/scenario.hpp>
+#include <bitvelocity/toolkit/strings.hpp>
 #include <boost/json.hpp>
 #include <functional>
 #include <set>
 #include <string>
 #include <string_view>
 #include <utility>
-
-#include "base/schema/nearest.hpp"
-#include "sim/plan/playbook.hpp"
-#include "sim/plan/scenario/format.hpp"
-#include "sim/plan/scenario/part_names.hpp"
-#include "sim/plan/table_reader.hpp"
 
 namespace bv::sim {
 namespace {

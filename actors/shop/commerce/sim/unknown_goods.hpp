@@ -1,9 +1,8 @@
 #pragma once
 
+#include <bitvelocity/simulation/playbook.hpp>
+#include <bitvelocity/toolkit/basics.hpp>
 #include <vector>
-
-#include "base/result.hpp"
-#include "sim/plan/plan.hpp"
 
 namespace bv::sim {
 

@@ -1,12 +1,11 @@
 #include "actors/shop/commerce/sim/workload.hpp"
 
 #include <algorithm>
+#include <bitvelocity/simulation/playbook.hpp>
+#include <bitvelocity/simulation/scenario.hpp>
+#include <bitvelocity/toolkit/basics.hpp>
 #include <string>
 #include <utility>
-
-#include "base/assert.hpp"
-#include "sim/plan/lots.hpp"
-#include "sim/plan/table_reader.hpp"
 
 namespace bv::sim {
 namespace {

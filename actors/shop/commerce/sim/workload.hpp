@@ -1,12 +1,12 @@
 #pragma once
 
+#include <bitvelocity/simulation/scenario.hpp>
+#include <bitvelocity/toolkit/rules.hpp>
 #include <chrono>
 #include <cstdint>
 #include <vector>
 
 #include "actors/shop/commerce/sim/shelf.hpp"
-#include "runtime/random.hpp"
-#include "sim/plan/scenario/format.hpp"
 
 namespace bv::sim {
 

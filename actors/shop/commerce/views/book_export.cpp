@@ -2,13 +2,13 @@
 // the shop's time zone. Every text cell is guarded, because customers choose names and order IDs.
 
 #include <algorithm>
+#include <bitvelocity/toolkit/csv.hpp>
+#include <bitvelocity/toolkit/rules.hpp>
 
 #include "actors/shop/commerce/rules/orders/refund_parts.hpp"
 #include "actors/shop/commerce/views/orders_by_customer.hpp"
 #include "actors/shop/commerce/views/queries.hpp"
 #include "actors/shop/commerce/views/sales.hpp"
-#include "base/text/csv.hpp"
-#include "runtime/common/rejection.hpp"
 
 namespace bv::commerce {
 namespace {

@@ -1,12 +1,12 @@
 #include "actors/shop/commerce/views/invoice_sheet.hpp"
 
 #include <algorithm>
+#include <bitvelocity/toolkit/encoding.hpp>
+#include <bitvelocity/toolkit/language.hpp>
+#include <bitvelocity/toolkit/strings.hpp>
 
 #include "actors/shop/commerce/rules/address.hpp"
 #include "actors/shop/commerce/rules/orders/refund_parts.hpp"
-#include "base/text/html.hpp"
-#include "base/text/split.hpp"
-#include "runtime/common/local_text.hpp"
 
 namespace bv::commerce {
 namespace {

@@ -1,10 +1,10 @@
 #pragma once
 
+#include <bitvelocity/toolkit/projection.hpp>
 #include <string>
 
 #include "actors/shop/commerce/contracts/invoice_book.hpp"
 #include "actors/shop/commerce/contracts/order.hpp"
-#include "runtime/query.hpp"
 
 namespace bv::commerce {
 

@@ -1,12 +1,12 @@
 // Invoices and credit notes, to list and to print.
 
 #include <algorithm>
+#include <bitvelocity/toolkit/rules.hpp>
 
 #include "actors/shop/commerce/rules/address.hpp"
 #include "actors/shop/commerce/views/invoice_sheet.hpp"
 #include "actors/shop/commerce/views/orders_by_customer.hpp"
 #include "actors/shop/commerce/views/queries.hpp"
-#include "runtime/common/rejection.hpp"
 
 namespace bv::commerce {
 namespace {

@@ -10,13 +10,13 @@
 #include "actors/shop/commerce/views/offers.hpp"
 
 #include <algorithm>
+#include <bitvelocity/toolkit/listing.hpp>
+#include <bitvelocity/toolkit/projection.hpp>
 
 #include "actors/shop/commerce/commerce.hpp"
 #include "actors/shop/commerce/rules/address.hpp"
 #include "actors/shop/commerce/rules/pricing/promotion_uses.hpp"
 #include "actors/shop/commerce/views/queries.hpp"
-#include "runtime/common/listing.hpp"
-#include "runtime/common/rows.hpp"
 
 namespace bv::commerce {
 

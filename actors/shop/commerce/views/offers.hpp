@@ -1,5 +1,6 @@
 #pragma once
 
+#include <bitvelocity/aggregate.hpp>
 #include <memory>
 #include <optional>
 #include <string>
@@ -8,7 +9,6 @@
 
 #include "actors/shop/commerce/contracts/offers.hpp"
 #include "actors/shop/commerce/contracts/shop.hpp"
-#include "runtime/entities/aggregate.hpp"
 
 namespace bv::commerce {
 

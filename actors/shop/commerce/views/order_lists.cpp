@@ -1,6 +1,10 @@
 // Orders as lists: a customer's history, what staff search through, and what is to be picked.
 
 #include <algorithm>
+#include <bitvelocity/toolkit/accounts.hpp>
+#include <bitvelocity/toolkit/basics.hpp>
+#include <bitvelocity/toolkit/rules.hpp>
+#include <bitvelocity/toolkit/strings.hpp>
 #include <map>
 
 #include "actors/shop/commerce/rules/address.hpp"
@@ -8,11 +12,6 @@
 #include "actors/shop/commerce/views/orders_by_customer.hpp"
 #include "actors/shop/commerce/views/queries.hpp"
 #include "actors/shop/commerce/views/stock_view.hpp"
-#include "base/entity_key.hpp"
-#include "base/text/split.hpp"
-#include "protocols/identity/views/directory.hpp"
-#include "runtime/common/rejection.hpp"
-#include "runtime/common/text.hpp"
 
 namespace bv::commerce {
 namespace {

@@ -4,15 +4,15 @@
 #include "actors/shop/commerce/views/orders_by_customer.hpp"
 
 #include <algorithm>
+#include <bitvelocity/toolkit/accounts.hpp>
+#include <bitvelocity/toolkit/contract.hpp>
+#include <bitvelocity/toolkit/projection.hpp>
 
 #include "actors/shop/commerce/commerce.hpp"
 #include "actors/shop/commerce/contracts/invoice_book.hpp"
 #include "actors/shop/commerce/rules/orders/decisions.hpp"
 #include "actors/shop/commerce/rules/orders/refund_parts.hpp"
 #include "actors/shop/commerce/views/sales.hpp"
-#include "base/schema/message.hpp"
-#include "protocols/identity/contracts/person.hpp"
-#include "runtime/log/interest_in.hpp"
 
 namespace bv::commerce {
 namespace {

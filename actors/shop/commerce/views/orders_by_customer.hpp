@@ -1,15 +1,14 @@
 #pragma once
 
+#include <bitvelocity/aggregate.hpp>
+#include <bitvelocity/toolkit/listing.hpp>
+#include <bitvelocity/toolkit/projection.hpp>
 #include <optional>
 #include <string_view>
 
 #include "actors/shop/commerce/contracts/desk.hpp"
 #include "actors/shop/commerce/contracts/order.hpp"
 #include "actors/shop/commerce/contracts/orders_by_customer.hpp"
-#include "runtime/common/listing.hpp"
-#include "runtime/common/rows.hpp"
-#include "runtime/entities/aggregate.hpp"
-#include "runtime/query.hpp"
 
 namespace bv::commerce {
 

@@ -4,15 +4,16 @@
 //   c/<tenant>/<customer>/<newest first><id>   → id
 //   r/<tenant>/<id>                            → id, while staff have to repay some of a bank transfer
 
-#include "actors/shop/commerce/contracts/payments_by_customer.hpp"
+#include <bitvelocity/toolkit/basics.hpp>
+#include <bitvelocity/toolkit/listing.hpp>
+#include <bitvelocity/toolkit/projection.hpp>
+
 #include "actors/shop/commerce/commerce.hpp"
 #include "actors/shop/commerce/contracts/payment.hpp"
+#include "actors/shop/commerce/contracts/payments_by_customer.hpp"
 #include "actors/shop/commerce/rules/payments/payment_waits.hpp"
 #include "actors/shop/commerce/views/payment_rows.hpp"
 #include "actors/shop/commerce/views/queries.hpp"
-#include "base/entity_key.hpp"
-#include "runtime/common/listing.hpp"
-#include "runtime/common/rows.hpp"
 
 namespace bv::commerce {
 namespace {

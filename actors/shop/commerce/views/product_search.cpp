@@ -16,6 +16,8 @@
 // into the page at their sale price.
 
 #include <algorithm>
+#include <bitvelocity/toolkit/listing.hpp>
+#include <bitvelocity/toolkit/strings.hpp>
 #include <set>
 
 #include "actors/shop/commerce/commerce.hpp"
@@ -26,8 +28,6 @@
 #include "actors/shop/commerce/views/sale_index.hpp"
 #include "actors/shop/commerce/views/search_terms.hpp"
 #include "actors/shop/commerce/views/stock_view.hpp"
-#include "runtime/common/listing.hpp"
-#include "runtime/common/text.hpp"
 
 namespace bv::commerce {
 namespace {

@@ -1,8 +1,7 @@
 #pragma once
 
+#include <bitvelocity/toolkit/projection.hpp>
 #include <memory>
-
-#include "runtime/common/query_of.hpp"
 
 namespace bv::commerce {
 

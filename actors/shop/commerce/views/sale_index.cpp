@@ -3,12 +3,12 @@
 
 #include "actors/shop/commerce/views/sale_index.hpp"
 
+#include <bitvelocity/toolkit/listing.hpp>
+#include <bitvelocity/toolkit/projection.hpp>
+
 #include "actors/shop/commerce/contracts/sale.hpp"
 #include "actors/shop/commerce/views/offers.hpp"
 #include "actors/shop/commerce/views/stock_view.hpp"
-#include "runtime/common/listing.hpp"
-#include "runtime/common/rows.hpp"
-#include "runtime/log/interest_in.hpp"
 
 namespace bv::commerce {
 namespace {

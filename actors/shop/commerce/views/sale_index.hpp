@@ -1,13 +1,12 @@
 #pragma once
 
+#include <bitvelocity/toolkit/projection.hpp>
 #include <map>
 #include <optional>
 #include <string>
 #include <string_view>
 
 #include "actors/shop/commerce/contracts/product.hpp"
-#include "runtime/log/projection.hpp"
-#include "runtime/query.hpp"
 
 /// Lets a search filter and sort by the price that it shows. A sale begins and ends without an event, so prices cannot
 /// be indexed. A search's read model lists the sales by their end instead, and each query looks up those that are left.

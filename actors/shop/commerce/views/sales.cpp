@@ -9,6 +9,9 @@
 
 #include <algorithm>
 #include <array>
+#include <bitvelocity/mutation.hpp>
+#include <bitvelocity/toolkit/calendar.hpp>
+#include <bitvelocity/toolkit/rules.hpp>
 #include <map>
 
 #include "actors/shop/commerce/rules/orders/refund_parts.hpp"
@@ -17,9 +20,6 @@
 #include "actors/shop/commerce/views/orders_by_customer.hpp"
 #include "actors/shop/commerce/views/queries.hpp"
 #include "actors/shop/commerce/views/stock_view.hpp"
-#include "base/mutation.hpp"
-#include "runtime/common/calendar.hpp"
-#include "runtime/common/rejection.hpp"
 
 namespace bv::commerce {
 namespace {

@@ -1,14 +1,13 @@
 #pragma once
 
+#include <bitvelocity/toolkit/calendar.hpp>
+#include <bitvelocity/toolkit/projection.hpp>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "actors/shop/commerce/contracts/desk.hpp"
-#include "runtime/common/calendar.hpp"
-#include "runtime/log/projection.hpp"
-#include "runtime/query.hpp"
 
 namespace bv::commerce {
 

@@ -1,8 +1,7 @@
 #include "actors/shop/commerce/views/search_terms.hpp"
 
 #include <algorithm>
-
-#include "runtime/common/text.hpp"
+#include <bitvelocity/toolkit/strings.hpp>
 
 namespace bv::commerce {
 namespace {

@@ -9,14 +9,15 @@
 
 #include "actors/shop/commerce/views/stock_view.hpp"
 
+#include <bitvelocity/toolkit/language.hpp>
+#include <bitvelocity/toolkit/listing.hpp>
+#include <bitvelocity/toolkit/money.hpp>
+#include <bitvelocity/toolkit/projection.hpp>
+
 #include "actors/shop/commerce/commerce.hpp"
 #include "actors/shop/commerce/contracts/inventory.hpp"
 #include "actors/shop/commerce/contracts/product.hpp"
 #include "actors/shop/commerce/views/queries.hpp"
-#include "runtime/common/listing.hpp"
-#include "runtime/common/money.hpp"
-#include "runtime/common/rows.hpp"
-#include "runtime/common/translated.hpp"
 
 namespace bv::commerce {
 namespace {

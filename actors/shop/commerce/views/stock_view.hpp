@@ -1,5 +1,7 @@
 #pragma once
 
+#include <bitvelocity/aggregate.hpp>
+#include <bitvelocity/toolkit/projection.hpp>
 #include <optional>
 #include <span>
 #include <string>
@@ -8,8 +10,6 @@
 
 #include "actors/shop/commerce/contracts/product.hpp"
 #include "actors/shop/commerce/contracts/stock_view.hpp"
-#include "runtime/entities/aggregate.hpp"
-#include "runtime/query.hpp"
 
 namespace bv::commerce {
 

@@ -1,5 +1,6 @@
 // Queries that help to get tax right: the regions of a country, and mistakes in the store settings.
 
+#include <bitvelocity/toolkit/listing.hpp>
 #include <set>
 
 #include "actors/shop/commerce/contracts/desk.hpp"
@@ -8,7 +9,6 @@
 #include "actors/shop/commerce/views/offers.hpp"
 #include "actors/shop/commerce/views/queries.hpp"
 #include "actors/shop/commerce/views/stock_view.hpp"
-#include "runtime/common/listing.hpp"
 
 namespace bv::commerce {
 namespace {

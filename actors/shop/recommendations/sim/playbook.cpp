@@ -1,15 +1,15 @@
 // The platform's `read_models_follow` checks that every node has the rows that the events give, so the invariant here
 // follows a copy of the read model.
 #include <bitvelocity/memory_view.hpp>
+#include <bitvelocity/simulation/playbook.hpp>
 #include <bitvelocity/system_invariant.hpp>
+#include <bitvelocity/toolkit/accounts.hpp>
 #include <map>
 
 #include "actors/recommendations_simulation.hpp"
 #include "actors/shop/commerce/contracts/order.hpp"
 #include "actors/shop/recommendations/sim/mutants.hpp"
 #include "actors/shop/recommendations/views/order_log.hpp"
-#include "protocols/identity/contracts/issuer.hpp"
-#include "sim/plan/public_playbook.hpp"
 
 namespace bv::recommendations {
 namespace {

@@ -16,15 +16,13 @@
 
 #include <algorithm>
 #include <bitvelocity/mutation.hpp>
+#include <bitvelocity/toolkit/accounts.hpp>
+#include <bitvelocity/toolkit/contract.hpp>
+#include <bitvelocity/toolkit/projection.hpp>
+#include <bitvelocity/toolkit/strings.hpp>
 #include <span>
 
 #include "actors/shop/commerce/contracts/order.wire.hpp"
-#include "base/schema/message.hpp"
-#include "base/text/split.hpp"
-#include "protocols/identity/contracts/issuer.hpp"
-#include "protocols/identity/contracts/person.hpp"
-#include "runtime/common/rows.hpp"
-#include "runtime/log/interest_in.hpp"
 
 namespace bv::recommendations {
 namespace {

@@ -7,11 +7,10 @@
 #include "actors/shop/storefront/views/published.hpp"
 
 #include <algorithm>
+#include <bitvelocity/toolkit/projection.hpp>
 
 #include "actors/shop/storefront/contracts/bv_storefront.hpp"
 #include "actors/shop/storefront/contracts/bv_storefront_view.hpp"
-#include "runtime/common/rows.hpp"
-#include "runtime/log/interest_in.hpp"
 
 namespace bv::storefront {
 namespace {

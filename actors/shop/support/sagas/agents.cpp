@@ -3,11 +3,11 @@
 
 #include <algorithm>
 #include <bitvelocity/saga.hpp>
+#include <bitvelocity/toolkit/accounts.hpp>
 
 #include "actors/shop/support/contracts/support_case.hpp"
 #include "actors/shop/support/contracts/support_team.hpp"
 #include "actors/shop/support/support.hpp"
-#include "protocols/identity/contracts/person.hpp"
 
 namespace bv::support {
 namespace {

@@ -1,10 +1,10 @@
 // Notifications: the customer is notified of each answer, and the merchant of each escalation.
 
 #include <bitvelocity/saga.hpp>
+#include <bitvelocity/toolkit/letters.hpp>
 
 #include "actors/shop/support/contracts/support_case.hpp"
 #include "actors/shop/support/support.hpp"
-#include "protocols/notifications/domain/contracts/letter.hpp"
 
 namespace bv::support {
 namespace {

@@ -1,13 +1,13 @@
 // What must hold of support cases under any fault.
 
+#include <bitvelocity/simulation/playbook.hpp>
 #include <bitvelocity/system_invariant.hpp>
+#include <bitvelocity/toolkit/basics.hpp>
 #include <map>
 
 #include "actors/shop/support/contracts/support_case.hpp"
 #include "actors/shop/support/sim/mutants.hpp"
 #include "actors/support_simulation.hpp"
-#include "base/overloaded.hpp"
-#include "sim/plan/public_playbook.hpp"
 
 namespace bv::support {
 namespace {

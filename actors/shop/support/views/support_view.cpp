@@ -1,12 +1,12 @@
 // The support read model: the lists of cases, each agent's load, and the contact details of accounts.
 
+#include <bitvelocity/toolkit/accounts.hpp>
 #include <bitvelocity/view.hpp>
 
 #include "actors/shop/support/rules/evolve.hpp"
 #include "actors/shop/support/support.hpp"
 #include "actors/shop/support/views/keys.hpp"
 #include "actors/shop/support/views/lists.hpp"
-#include "protocols/identity/contracts/person.hpp"
 
 namespace bv::support {
 namespace {

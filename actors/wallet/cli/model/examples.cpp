@@ -2,14 +2,13 @@
 
 #include <algorithm>
 #include <array>
+#include <bitvelocity/toolkit/csv.hpp>
+#include <bitvelocity/toolkit/strings.hpp>
 #include <charconv>
 #include <cmath>
 #include <utility>
 
 #include "actors/shop/catalogue/sheets/cells.hpp"
-#include "base/text/csv.hpp"
-#include "base/text/split.hpp"
-#include "runtime/common/text.hpp"
 
 namespace bv::training {
 namespace {

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <bitvelocity/toolkit/basics.hpp>
 #include <cstddef>
 #include <limits>
 #include <optional>
@@ -7,9 +8,6 @@
 #include <string>
 #include <string_view>
 #include <vector>
-
-#include "base/result.hpp"
-#include "base/time.hpp"
 
 namespace bv::training {
 

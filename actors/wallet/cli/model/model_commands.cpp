@@ -2,6 +2,9 @@
 
 #include <algorithm>
 #include <bitvelocity/command.hpp>
+#include <bitvelocity/toolkit/contract.hpp>
+#include <bitvelocity/toolkit/csv.hpp>
+#include <bitvelocity/toolkit/encoding.hpp>
 #include <boost/json.hpp>
 #include <cmath>
 #include <filesystem>
@@ -13,9 +16,6 @@
 #include "actors/wallet/cli/model/metrics.hpp"
 #include "actors/wallet/cli/model/recorded_examples.hpp"
 #include "actors/wallet/cli/model/xgboost.hpp"
-#include "base/schema/contract.hpp"
-#include "base/sha256.hpp"
-#include "base/text/text_file.hpp"
 
 namespace bv::tools {
 namespace {

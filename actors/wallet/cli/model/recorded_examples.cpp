@@ -2,10 +2,8 @@
 #include "actors/wallet/cli/model/recorded_examples.hpp"
 
 #include <bitvelocity/command.hpp>
+#include <bitvelocity/toolkit/contract.hpp>
 #include <utility>
-
-#include "base/schema/json/json.hpp"
-#include "base/schema/json/json_tape.hpp"
 
 namespace bv::training {
 namespace {

@@ -7,15 +7,14 @@
 #include "actors/wallet/cli/model/xgboost.hpp"
 
 #include <algorithm>
+#include <bitvelocity/toolkit/contract.hpp>
+#include <bitvelocity/toolkit/strings.hpp>
 #include <charconv>
 #include <cmath>
 #include <initializer_list>
 #include <limits>
 #include <optional>
 #include <utility>
-
-#include "base/schema/json/json_tape.hpp"
-#include "base/text/split.hpp"
 
 namespace bv::training {
 namespace {

@@ -1,11 +1,11 @@
 #pragma once
 
+#include <bitvelocity/toolkit/contract.hpp>
 #include <span>
 #include <string>
 #include <string_view>
 
 #include "actors/devices/adapters/telemetry/formats/point_writer.hpp"
-#include "base/schema/json/json_tape.hpp"
 
 namespace bv::telemetry {
 

@@ -1,9 +1,9 @@
 #pragma once
 
+#include <bitvelocity/toolkit/contract.hpp>
 #include <string_view>
 
 #include "actors/devices/adapters/telemetry/formats/payload.hpp"
-#include "base/schema/json/json_tape.hpp"
 
 /// Plain JSON. A record is an object: `{"device": "a", "time": 1772352000, "air": {"temperature": 19.5}}`.
 namespace bv::telemetry {

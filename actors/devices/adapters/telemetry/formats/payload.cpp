@@ -1,5 +1,6 @@
 #include "actors/devices/adapters/telemetry/formats/payload.hpp"
 
+#include <bitvelocity/toolkit/csv.hpp>
 #include <string>
 
 #include "actors/devices/adapters/telemetry/formats/json_records.hpp"
@@ -7,7 +8,6 @@
 #include "actors/devices/adapters/telemetry/formats/line_protocol.hpp"
 #include "actors/devices/adapters/telemetry/formats/senml.hpp"
 #include "actors/devices/adapters/telemetry/formats/values.hpp"
-#include "base/text/byte_order_mark.hpp"
 
 namespace bv::telemetry {
 namespace {

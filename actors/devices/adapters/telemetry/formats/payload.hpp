@@ -1,11 +1,10 @@
 #pragma once
 
+#include <bitvelocity/toolkit/basics.hpp>
 #include <optional>
 #include <string_view>
 
 #include "actors/devices/adapters/telemetry/formats/point_sink.hpp"
-#include "base/result.hpp"
-#include "base/time.hpp"
 
 /// Parsers of telemetry payloads (docs/reference/telemetry-formats.md). They do no I/O and no authorization, and their
 /// cost is linear in the size of the payload.

@@ -1,8 +1,7 @@
 #pragma once
 
+#include <bitvelocity/toolkit/basics.hpp>
 #include <string_view>
-
-#include "base/time.hpp"
 
 namespace bv::telemetry {
 

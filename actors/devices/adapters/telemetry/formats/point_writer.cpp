@@ -1,12 +1,12 @@
 #include "actors/devices/adapters/telemetry/formats/point_writer.hpp"
 
 #include <algorithm>
+#include <bitvelocity/toolkit/contract.hpp>
 #include <cmath>
 #include <string>
 
 #include "actors/devices/adapters/telemetry/formats/limits.hpp"
 #include "actors/devices/adapters/telemetry/formats/values.hpp"
-#include "base/schema/validation.hpp"
 
 namespace bv::telemetry {
 namespace {

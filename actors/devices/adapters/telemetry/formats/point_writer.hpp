@@ -1,11 +1,10 @@
 #pragma once
 
+#include <bitvelocity/toolkit/basics.hpp>
 #include <cstddef>
 #include <string_view>
 
 #include "actors/devices/adapters/telemetry/formats/payload.hpp"
-#include "base/result.hpp"
-#include "base/time.hpp"
 
 namespace bv::telemetry {
 

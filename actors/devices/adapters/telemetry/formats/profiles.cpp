@@ -2,11 +2,11 @@
 
 #include <algorithm>
 #include <array>
+#include <bitvelocity/toolkit/config.hpp>
+#include <bitvelocity/toolkit/strings.hpp>
 
 #include "actors/devices/adapters/telemetry/formats/limits.hpp"
 #include "actors/devices/adapters/telemetry/formats/point_writer.hpp"
-#include "base/config/texts.hpp"
-#include "base/text/split.hpp"
 
 namespace bv::telemetry {
 namespace {

@@ -1,13 +1,12 @@
 #pragma once
 
+#include <bitvelocity/toolkit/basics.hpp>
 #include <functional>
 #include <map>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
-
-#include "base/result.hpp"
 
 /// A profile says which MQTT topics carry telemetry, and how to read their payloads. In the config it is one string:
 ///

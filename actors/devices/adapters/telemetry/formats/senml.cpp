@@ -4,6 +4,7 @@
 #include "actors/devices/adapters/telemetry/formats/senml.hpp"
 
 #include <array>
+#include <bitvelocity/toolkit/basics.hpp>
 #include <charconv>
 #include <string>
 #include <utility>
@@ -11,7 +12,6 @@
 #include "actors/devices/adapters/telemetry/formats/limits.hpp"
 #include "actors/devices/adapters/telemetry/formats/point_writer.hpp"
 #include "actors/devices/adapters/telemetry/formats/values.hpp"
-#include "base/entity_key.hpp"
 
 namespace bv::telemetry {
 namespace {

@@ -1,7 +1,8 @@
 #pragma once
 
+#include <bitvelocity/toolkit/contract.hpp>
+
 #include "actors/devices/adapters/telemetry/formats/payload.hpp"
-#include "base/schema/json/json_tape.hpp"
 
 /// SenML in JSON (RFC 8428).
 namespace bv::telemetry {

@@ -2,13 +2,13 @@
 
 #include <algorithm>
 #include <array>
+#include <bitvelocity/toolkit/strings.hpp>
 #include <charconv>
 #include <cmath>
 #include <limits>
 #include <utility>
 
 #include "actors/devices/adapters/telemetry/formats/limits.hpp"
-#include "base/schema/valid_text.hpp"
 
 namespace bv::telemetry {
 namespace {

@@ -1,13 +1,11 @@
 #pragma once
 
+#include <bitvelocity/toolkit/basics.hpp>
+#include <bitvelocity/toolkit/contract.hpp>
 #include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
-
-#include "base/result.hpp"
-#include "base/schema/json/json_tape.hpp"
-#include "base/time.hpp"
 
 /// Values and times as all payload formats write them.
 namespace bv::telemetry {

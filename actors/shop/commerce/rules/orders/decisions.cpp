@@ -1,12 +1,12 @@
 #include "actors/shop/commerce/rules/orders/decisions.hpp"
 
 #include <algorithm>
+#include <bitvelocity/aggregate.hpp>
+#include <bitvelocity/mutation.hpp>
+#include <bitvelocity/toolkit/basics.hpp>
 
 #include "actors/shared/processor/charge_back.hpp"
 #include "actors/shop/commerce/rules/orders/refund_parts.hpp"
-#include "base/mutation.hpp"
-#include "base/overloaded.hpp"
-#include "runtime/refusal.hpp"
 
 namespace bv::commerce::order {
 namespace {

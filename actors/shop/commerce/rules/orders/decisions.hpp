@@ -1,12 +1,12 @@
 // What the decisions of an order are made with.
 #pragma once
 
+#include <bitvelocity/aggregate.hpp>
 #include <initializer_list>
 #include <string>
 #include <vector>
 
 #include "actors/shop/commerce/rules/order_refunds.hpp"
-#include "runtime/entities/aggregate.hpp"
 
 namespace bv::commerce::order {
 

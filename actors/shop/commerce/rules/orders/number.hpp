@@ -1,9 +1,8 @@
 #pragma once
 
+#include <bitvelocity/toolkit/encoding.hpp>
 #include <string>
 #include <string_view>
-
-#include "base/hash.hpp"
 
 namespace bv::commerce::order {
 

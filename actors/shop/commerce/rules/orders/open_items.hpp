@@ -1,9 +1,7 @@
 #pragma once
 
+#include <bitvelocity/toolkit/basics.hpp>
 #include <string>
-
-#include "base/bytes.hpp"
-#include "base/result.hpp"
 
 namespace bv::commerce {
 

@@ -1,13 +1,12 @@
 #include "actors/shop/commerce/rules/payments/payment_methods.hpp"
 
 #include <algorithm>
+#include <bitvelocity/toolkit/rules.hpp>
 #include <chrono>
 
 #include "actors/shared/processor/payment_page.hpp"
 #include "actors/shop/commerce/rules/shop_rules.hpp"
 #include "actors/shop/commerce/views/offers.hpp"
-#include "runtime/common/rejection.hpp"
-#include "runtime/upgrading.hpp"
 
 namespace bv::commerce {
 namespace {

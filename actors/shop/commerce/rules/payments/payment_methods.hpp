@@ -1,10 +1,10 @@
 // How long a payment may take, by its method.
 #pragma once
 
+#include <bitvelocity/aggregate.hpp>
 #include <optional>
 
 #include "actors/shop/commerce/contracts/means.hpp"
-#include "runtime/entities/aggregate.hpp"
 
 namespace bv::commerce {
 

@@ -4,11 +4,11 @@
 #include "actors/shop/commerce/rules/payments/payment_waits.hpp"
 
 #include <algorithm>
+#include <bitvelocity/aggregate.hpp>
+#include <bitvelocity/toolkit/money.hpp>
 
 #include "actors/shared/processor/charge_back.hpp"
 #include "actors/shop/commerce/rules/refunds/refunds.hpp"
-#include "runtime/common/money.hpp"
-#include "runtime/refusal.hpp"
 
 namespace bv::commerce::payment {
 namespace {

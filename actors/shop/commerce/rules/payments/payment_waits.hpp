@@ -1,11 +1,11 @@
 // The part of a payment that waits for the customer: the provider's page, and bank transfers.
 #pragma once
 
+#include <bitvelocity/aggregate.hpp>
 #include <cstdint>
 #include <vector>
 
 #include "actors/shop/commerce/contracts/payment.hpp"
-#include "runtime/entities/aggregate.hpp"
 
 namespace bv::commerce::payment {
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <bitvelocity/toolkit/rules.hpp>
 #include <limits>
 #include <utility>
 
@@ -9,8 +10,6 @@
 #include "actors/shop/commerce/rules/pricing/discounts.hpp"
 #include "actors/shop/commerce/rules/pricing/kept_goods.hpp"
 #include "actors/shop/commerce/rules/pricing/taxes.hpp"
-#include "runtime/common/rejection.hpp"
-#include "runtime/upgrading.hpp"
 
 namespace bv::commerce {
 namespace {

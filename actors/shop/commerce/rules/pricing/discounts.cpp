@@ -1,12 +1,12 @@
 #include "actors/shop/commerce/rules/pricing/discounts.hpp"
 
 #include <algorithm>
+#include <bitvelocity/toolkit/listing.hpp>
+#include <bitvelocity/toolkit/rules.hpp>
 #include <numeric>
 
 #include "actors/shop/commerce/rules/pricing/shares.hpp"
 #include "actors/shop/commerce/views/offers.hpp"
-#include "runtime/common/category.hpp"
-#include "runtime/common/rejection.hpp"
 
 namespace bv::commerce {
 namespace {

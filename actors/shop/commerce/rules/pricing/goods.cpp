@@ -1,9 +1,10 @@
 #include "actors/shop/commerce/rules/pricing/goods.hpp"
 
+#include <bitvelocity/toolkit/rules.hpp>
+#include <bitvelocity/toolkit/strings.hpp>
+
 #include "actors/shop/commerce/views/offers.hpp"
 #include "actors/shop/commerce/views/stock_view.hpp"
-#include "runtime/common/rejection.hpp"
-#include "runtime/common/text.hpp"
 
 namespace bv::commerce {
 namespace {

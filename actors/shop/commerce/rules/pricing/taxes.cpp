@@ -1,12 +1,12 @@
 #include "actors/shop/commerce/rules/pricing/taxes.hpp"
 
 #include <algorithm>
+#include <bitvelocity/toolkit/rules.hpp>
 #include <tuple>
 
 #include "actors/shop/commerce/rules/address.hpp"
 #include "actors/shop/commerce/rules/pricing/regions.hpp"
 #include "actors/shop/commerce/rules/pricing/shares.hpp"
-#include "runtime/common/rejection.hpp"
 
 namespace bv::commerce {
 namespace {

@@ -3,10 +3,10 @@
 // shrinks, the same happens in reverse.
 
 #include <algorithm>
+#include <bitvelocity/toolkit/money.hpp>
 
 #include "actors/shared/processor/charge_back.hpp"
 #include "actors/shop/commerce/rules/refunds/refunds.hpp"
-#include "runtime/common/money.hpp"
 
 namespace bv::commerce::payment {
 namespace {

@@ -1,13 +1,13 @@
 #include "actors/shop/commerce/rules/refunds/refunds.hpp"
 
 #include <algorithm>
+#include <bitvelocity/aggregate.hpp>
+#include <bitvelocity/mutation.hpp>
+#include <bitvelocity/toolkit/basics.hpp>
+#include <bitvelocity/toolkit/rules.hpp>
 #include <utility>
 
 #include "actors/shared/processor/charge_back.hpp"
-#include "base/assert.hpp"
-#include "base/mutation.hpp"
-#include "runtime/common/rolling_upgrade.hpp"
-#include "runtime/refusal.hpp"
 
 namespace bv::commerce::payment {
 namespace {

@@ -6,6 +6,7 @@
 // refund. Events carry that difference as `correction_minor`, so that a reconciliation compares real money.
 #pragma once
 
+#include <bitvelocity/aggregate.hpp>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -13,7 +14,6 @@
 #include <vector>
 
 #include "actors/shop/commerce/contracts/payment.hpp"
-#include "runtime/entities/aggregate.hpp"
 
 namespace bv::commerce::payment {
 

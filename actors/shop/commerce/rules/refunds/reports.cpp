@@ -5,12 +5,12 @@
 // money that an earlier refund was still about to return. All of them then have the same provider ID.
 
 #include <algorithm>
+#include <bitvelocity/toolkit/money.hpp>
+#include <bitvelocity/toolkit/rules.hpp>
 #include <chrono>
 
 #include "actors/shop/commerce/rules/order_refunds.hpp"
 #include "actors/shop/commerce/rules/refunds/refunds.hpp"
-#include "runtime/common/money.hpp"
-#include "runtime/common/rolling_upgrade.hpp"
 
 namespace bv::commerce::payment {
 namespace {

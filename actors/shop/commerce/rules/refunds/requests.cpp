@@ -1,13 +1,13 @@
 // Refunds that staff or an order request.
 
 #include <algorithm>
+#include <bitvelocity/aggregate.hpp>
+#include <bitvelocity/toolkit/money.hpp>
 
 #include "actors/shared/processor/charge_back.hpp"
 #include "actors/shop/commerce/rules/order_refunds.hpp"
 #include "actors/shop/commerce/rules/refunds/refunds.hpp"
 #include "actors/shop/commerce/views/orders_by_customer.hpp"
-#include "runtime/common/money.hpp"
-#include "runtime/refusal.hpp"
 
 namespace bv::commerce::payment {
 namespace {

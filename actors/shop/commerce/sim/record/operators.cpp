@@ -1,12 +1,12 @@
 #include "actors/shop/commerce/sim/record/operators.hpp"
 
+#include <bitvelocity/simulation/checker.hpp>
 #include <boost/json.hpp>
 #include <chrono>
 #include <optional>
 #include <utility>
 
 #include "actors/shop/commerce/sim/record/story.hpp"
-#include "sim/checkers/read_events.hpp"
 
 namespace bv::sim {
 namespace {

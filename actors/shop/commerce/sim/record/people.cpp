@@ -1,6 +1,7 @@
 #include "actors/shop/commerce/sim/record/people.hpp"
 
 #include <algorithm>
+#include <bitvelocity/simulation/checker.hpp>
 #include <boost/json.hpp>
 #include <map>
 #include <optional>
@@ -8,7 +9,6 @@
 
 #include "actors/shop/commerce/sim/commerce_fold.hpp"
 #include "actors/shop/commerce/sim/record/story.hpp"
-#include "sim/checkers/read_events.hpp"
 
 namespace bv::sim {
 namespace {

@@ -11,13 +11,13 @@
 #include "actors/shop/commerce/sim/record/processor.hpp"
 
 #include <algorithm>
+#include <bitvelocity/simulation/checker.hpp>
 #include <map>
 #include <optional>
 #include <utility>
 
 #include "actors/shop/commerce/contracts/checkout.hpp"
 #include "actors/shop/commerce/sim/record/story.hpp"
-#include "sim/checkers/read_events.hpp"
 
 namespace bv::sim {
 namespace {

@@ -1,9 +1,8 @@
 #pragma once
 
+#include <bitvelocity/simulation/playbook.hpp>
 #include <string>
 #include <vector>
-
-#include "sim/plan/plan.hpp"
 
 namespace bv::sim {
 

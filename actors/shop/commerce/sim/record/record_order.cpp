@@ -1,6 +1,7 @@
 #include "actors/shop/commerce/sim/record/record_order.hpp"
 
 #include <algorithm>
+#include <bitvelocity/simulation/scenario.hpp>
 #include <iterator>
 #include <utility>
 
@@ -11,8 +12,6 @@
 #include "actors/shop/commerce/sim/record/stock.hpp"
 #include "actors/shop/commerce/sim/record/story.hpp"
 #include "actors/shop/commerce/sim/shelf.hpp"
-#include "sim/plan/scenario/check_scenario.hpp"
-#include "sim/plan/times.hpp"
 
 namespace bv::sim {
 namespace {

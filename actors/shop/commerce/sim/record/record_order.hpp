@@ -1,6 +1,6 @@
 #pragma once
 
-#include "sim/record/record.hpp"
+#include <bitvelocity/simulation/scenario.hpp>
 
 namespace bv::sim {
 

@@ -1,9 +1,8 @@
 #pragma once
 
+#include <bitvelocity/simulation/playbook.hpp>
+#include <bitvelocity/simulation/scenario.hpp>
 #include <vector>
-
-#include "sim/plan/plan.hpp"
-#include "sim/record/source.hpp"
 
 namespace bv::sim {
 

@@ -5,14 +5,14 @@
 
 #include <algorithm>
 #include <array>
+#include <bitvelocity/simulation/checker.hpp>
+#include <bitvelocity/toolkit/contract.hpp>
 #include <boost/json.hpp>
 #include <optional>
 #include <set>
 #include <utility>
 
 #include "actors/shop/commerce/sim/record/story.hpp"
-#include "base/schema/contract.hpp"
-#include "sim/checkers/read_events.hpp"
 
 namespace bv::sim {
 namespace {

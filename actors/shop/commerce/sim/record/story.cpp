@@ -1,15 +1,15 @@
 #include "actors/shop/commerce/sim/record/story.hpp"
 
 #include <algorithm>
+#include <bitvelocity/simulation/checker.hpp>
+#include <bitvelocity/toolkit/encoding.hpp>
+#include <bitvelocity/toolkit/strings.hpp>
 #include <set>
 #include <utility>
 
 #include "actors/shop/commerce/contracts/checkout.hpp"
 #include "actors/shop/commerce/sim/commerce_fold.hpp"
 #include "actors/shop/commerce/sim/record/stock.hpp"
-#include "base/hash.hpp"
-#include "base/schema/nearest.hpp"
-#include "sim/checkers/read_events.hpp"
 
 namespace bv::sim {
 namespace {

@@ -1,5 +1,7 @@
 #pragma once
 
+#include <bitvelocity/simulation/checker.hpp>
+#include <bitvelocity/simulation/scenario.hpp>
 #include <chrono>
 #include <cstdint>
 #include <string>
@@ -11,8 +13,6 @@
 #include "actors/shop/commerce/contracts/order.hpp"
 #include "actors/shop/commerce/contracts/payment.hpp"
 #include "base/schema/sagas/saga.hpp"
-#include "sim/checkers/saga_fold.hpp"
-#include "sim/record/source.hpp"
 
 /// The story of one order, from the first thing that went into the cart to the
 /// last that is known of it: whichever of its sagas is asked for, all that had to

@@ -91,6 +91,7 @@ BUILDS = {
     "tsan": Build(ROOT / "build-tsan", "1", SANITIZED, ("-Db_sanitize=thread",), THREAD_ENVIRONMENT, 6),
     "mutants": Build(ROOT / "build-mutants", "1", options=("-Dmutants=true",)),
 }
+BUILDS["asan-runtime"] = replace(BUILDS["asan"], folder=ROOT / "build-asan-runtime", options=(*BUILDS["asan"].options, "-Dapps=[]"))
 
 
 def build_environment(tree: Path) -> dict[str, str]:

@@ -10,6 +10,7 @@ subdir('cli')
 if alone
   if 'shop' in included_apps
     subdir('chaos')
+    subdir('first_order')
   endif
   subdir('bench')
   subdir('cli/new')

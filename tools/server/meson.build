@@ -1,6 +1,7 @@
 # A node, and all that it can host.
 server_sources = []
 lua_sources = []
+host_sources = []
 
 subdir('node')
 subdir('lua/interpreter')
@@ -9,10 +10,12 @@ subdir('remote')
 subdir('program')
 subdir('processes')
 
-lua_host_needs = [sagas_dep, sim_dep, client_dep, schema_compatibility_dep, boost_dep]
-lua_host_dep = declare_dependency(dependencies: lua_host_needs,
-  link_with: static_library('lua_host', lua_sources, include_directories: public_inc, dependencies: [lua_host_needs, lua_dep]))
+# The node links without the simulator, Lua and the applications, so that tools/first_order is built sooner.
+node_needs = [region_dep, protocols_dep, app_catalog_dep, schema_compatibility_dep, spdlog_dep]
+node_dep = declare_dependency(dependencies: node_needs,
+  link_with: static_library('server', server_sources, cpp_args: cold, dependencies: [node_needs, toml_dep, prometheus_dep]))
 
-server_needs = [region_dep, lua_host_dep, domains_dep, spdlog_dep]
-server_dep = declare_dependency(dependencies: server_needs,
-  link_with: static_library('server', server_sources, cpp_args: cold, dependencies: [server_needs, toml_dep, prometheus_dep]))
+# Hosts of domains that are not compiled in: Lua and remote handlers.
+hosts_needs = [node_dep, domains_dep]
+server_dep = declare_dependency(dependencies: hosts_needs,
+  link_with: static_library('hosts', lua_sources, host_sources, dependencies: [hosts_needs, lua_dep]))

@@ -1,5 +1,5 @@
 # What every program on the platform speaks.
-server_sources += files('platform.cpp')
+host_sources += files('platform.cpp')
 
 # The one of this repository.
 own_sources += files('whole_program.cpp')

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "sim/record/scenario_query.hpp"
 #include "tools/server/lua/defined/lua_source.hpp"
 #include "tools/server/remote/source.hpp"
 
@@ -15,7 +16,8 @@ program platform_with(std::vector<domain> own, app_catalog catalog) {
   return {.domains = std::make_shared<const std::vector<domain>>(std::move(own)),
           .protocols = std::make_shared<const std::vector<edge::protocol>>(std::move(protocols)),
           .sources = {remote::source(), repl::lua_source()},
-          .catalog = std::make_shared<const app_catalog>(std::move(catalog))};
+          .catalog = std::make_shared<const app_catalog>(std::move(catalog)),
+          .make_scenario_query = sim::make_scenario_query};
 }
 
 }  // namespace bv::tools

@@ -12,4 +12,4 @@ lua_sources += files(
 lua_sources += repl_rules_prelude
 
 # What lets any node host them.
-server_sources += files('lua_source.cpp')
+host_sources += files('lua_source.cpp')

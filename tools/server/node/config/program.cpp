@@ -5,7 +5,7 @@
 #include <map>
 #include <utility>
 
-#include "protocols/edge/outbound.hpp"
+#include "protocols/edge/sagas/outbound.hpp"
 #include "protocols/services/settings.hpp"
 #include "sagas/engine/linking/link_domains.hpp"
 #include "tools/server/node/config/config.hpp"

@@ -9,6 +9,10 @@
 #include "runtime/note.hpp"
 #include "sagas/engine/domain.hpp"
 
+namespace bv::storage {
+class store;
+}
+
 namespace bv::tools {
 
 struct node_config;
@@ -46,6 +50,9 @@ struct program {
   std::vector<domain_source> sources = {};
   std::vector<health_check> health_checks = {};     ///< of the loaded domains
   std::shared_ptr<const app_catalog> catalog = {};  ///< null: no applications can be chosen
+  /// Makes the query that records a saga as a scenario. Null in a program without the simulator.
+  std::unique_ptr<runtime::query_handler> (*make_scenario_query)(storage::store&, std::uint16_t shards, domain_list,
+                                                                 const sagas::definitions&) = nullptr;
 };
 
 /// `of` with the domains and protocols of these applications, in place of those that it has. Nothing leaves it

@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "protocols/cluster/certificates/certificates.hpp"
-#include "protocols/edge/outbound.hpp"
+#include "protocols/edge/sagas/outbound.hpp"
 #include "tools/server/node/config/region_settings.hpp"
 
 namespace bv::tools {

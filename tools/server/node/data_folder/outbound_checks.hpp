@@ -1,7 +1,7 @@
-// The startup checks of the services in protocols/edge/outbound.hpp.
+// The startup checks of the services in protocols/edge/sagas/outbound.hpp.
 #pragma once
 
-#include "protocols/edge/outbound.hpp"
+#include "protocols/edge/sagas/outbound.hpp"
 #include "tools/server/node/config/config.hpp"
 #include "tools/server/node/config/program.hpp"
 

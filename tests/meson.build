@@ -10,13 +10,16 @@ test_dep = declare_dependency(
 # Node 18 has the global `crypto` only with this option.
 test_environment = environment()
 test_environment.append('NODE_OPTIONS', '--experimental-global-webcrypto', separator: ' ')
-add_test_setup('default', env: test_environment, is_default: true)
 
 has_shop = 'shop' in included_apps
 has_all_apps = true
 foreach app, _ : applications
   has_all_apps = has_all_apps and app in included_apps
 endforeach
+if not has_all_apps
+  test_environment.set('BV_BARE', '1')  # scripts omit the cases that need applications
+endif
+add_test_setup('default', env: test_environment, is_default: true)
 
 # Each directory adds its doctest tests by name. Several tests share a program, and each runs the cases of its own files.
 #   program                   a key of test_programs below

@@ -7,7 +7,10 @@ e2e_environment = {'BV_BINARY': bv.full_path(), 'BV_EARLIER_BINARY': bv_earlier.
 e2e_test = {'env': e2e_environment, 'depends': bv}
 debian_python = find_program('/usr/bin/python3')  # it has Debian's libraries, whichever Python comes first in PATH
 # These need no application, so every build has them.
-bare_tests = []
+bare_tests = ['ca_test', 'caf_gateway_test', 'changed_rules_test', 'cluster_restart_test', 'cluster_test', 'door_test', 'health_test', 'http_test',
+  'listeners_test', 'lua_workflow_test', 'members_test', 'metrics_test', 'node_test', 'people_test', 'read_models_test', 'region_test', 'repl_test',
+  'retention_test', 's3_backup_test', 'saga_faults_test', 'saga_signals_test', 'schedules_test', 'services_test', 'tls_test',
+  'trace_propagation_test', 'upcasting_and_deletion_test', 'vault_test', 'websocket_test']
 # What some runs leave out: what only measures, what has one thread, what takes minutes to do the same many times, and what looks at answers alone, on ways
 # through the node that others take as well.
 extra_suites = {'description_test': ['answers'], 'released_test': ['answers'], 'contracts_test': ['answers'],

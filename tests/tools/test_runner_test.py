@@ -132,7 +132,7 @@ class groups_test(unittest.TestCase):
     def test_a_slow_group_runs_all_of_each_shortened_test(self):
         groups = read_groups(TOOLS.parent / "tests/groups.toml").values()
         complete = {name for group in groups if "BV_SHORT" not in group.environment for name in group.tests}
-        shortened = {f"e2e {path.stem}" for path in (TOOLS.parent / "tests/e2e").glob("*_test.py")
+        shortened = {f"e2e {path.stem}" for folder in ("tests", "actors/*/tests") for path in TOOLS.parent.glob(f"{folder}/e2e/*_test.py")
                      if any(word in path.read_text() for word in ("IS_SHORT", "@long_only"))}
         self.assertIn("e2e sim_test", shortened)
         self.assertEqual(shortened - complete, set())

@@ -4,9 +4,9 @@ import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import axe from "axe-core";
 import type { Browser, BrowserContextOptions, Page } from "playwright-core";
-import { eventually, password, startBrowser, startNode } from "../../protocols/access/clients/node.mjs";
+import { devMode, eventually, hosting, password, startBrowser, startNode } from "../../protocols/access/clients/node.mjs";
 
-export { eventually, password };
+export { eventually, hosting, password };
 export type RunningNode = Awaited<ReturnType<typeof startNode>>;
 type Settings = Record<string, string | undefined>;
 
@@ -18,11 +18,8 @@ const pictures = process.env["BV_PICTURES"];
 export const browser: Browser = await startBrowser();
 
 /** With the sample data, and a processor that approves of all. In mode `jwt` people log in. */
-export async function startShop(mode: "dev" | "jwt", settings: Settings = {}, nodeArguments: string[] = []): Promise<RunningNode> {
-  const believed = mode === "dev" ? { BV_AUTH_MODE: "dev", BV_ACCESS_URL: undefined, BV_ACCESS_KEY_FILE: undefined, BV_ACCESS_TENANTS: undefined } : {};
-  const node = await startNode({ ...believed, BV_NODE_SAMPLE_DATA: "true", ...settings }, nodeArguments);
-  if (settings["BV_NODE_SAMPLE_DATA"] !== "false") await eventually("the sample data is there", () => node.log().includes("sample data is there"));
-  return node;
+export function startShop(mode: "dev" | "jwt", settings: Settings = {}, nodeArguments: string[] = []): Promise<RunningNode> {
+  return startNode({ ...(mode === "dev" ? devMode : {}), BV_NODE_SAMPLE_DATA: "true", ...settings }, nodeArguments);
 }
 
 /** A request beside the browser, which has to go well. `as` is a name, or "Bearer …". */

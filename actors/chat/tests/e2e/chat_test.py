@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import Any
 from urllib.parse import quote
 
-from bv_node import ROOT, Answer, eventually, temporary_folder
+from bv_node import ROOT, Answer, eventually, hosting, needs_apps, temporary_folder
 from checked import Browser, Checked, code_of
 
 CHAT = "/api/bv/chat"
@@ -33,7 +33,7 @@ class chat_test(unittest.TestCase):
 
     @classmethod
     def setUpClass(cls) -> None:
-        cls.node = Checked.at(Path(cls.enterClassContext(temporary_folder())))
+        cls.node = Checked.at(Path(cls.enterClassContext(temporary_folder())), hosting("chat"))
         cls.addClassCleanup(cls.node.close)
         cls.node.start()
         cls.ada, cls.bob = cls.sign_up("Ada"), cls.sign_up("Bob")
@@ -115,13 +115,17 @@ class chat_test(unittest.TestCase):
         self.assertEqual(code_of(send(self.ada, "GET", "/rooms/garden/messages/m1/picture")), "picture_unknown")
         self.assertEqual(must(self.ada, "GET", "/users?q=cleo")["items"], [])
 
+    @needs_apps
     def test_the_showroom_adds_its_rooms_once(self) -> None:
-        environment = {**os.environ, "STAFF_KEY": self.node.key("sam", "--role", "staff")}
-        command = [str(SHOWROOM), f"http://127.0.0.1:{self.node.port}", "--no-pictures", "--chat"]
+        node = Checked.at(Path(self.enterContext(temporary_folder())), hosting("chat", "shop"))
+        self.addCleanup(node.close)
+        node.start()
+        environment = {**os.environ, "STAFF_KEY": node.key("sam", "--role", "staff")}
+        command = [str(SHOWROOM), f"http://127.0.0.1:{node.port}", "--no-pictures", "--chat"]
         for adds_rooms in (True, False):
             output = subprocess.run(command, env=environment, capture_output=True, text=True, timeout=60, check=True).stdout
             self.assertEqual("chat rooms: 3" in output, adds_rooms, output)
-        self.assertEqual(len(must(self.bob, "GET", "/rooms/lobby/messages")["items"]), 3)
+        self.assertEqual(len(must(Browser(node).sign_up("bob@example.com"), "GET", "/rooms/lobby/messages")["items"]), 3)
 
 
 if __name__ == "__main__":

@@ -8,7 +8,7 @@ import unittest
 from datetime import datetime
 from pathlib import Path
 
-from bv_node import START_TIMEOUT_S, Answer, Connection, eventually, temporary_folder
+from bv_node import START_TIMEOUT_S, Answer, Connection, eventually, hosting, temporary_folder
 from checked import Checked, bearer, code_of
 from devices_test import DEVICES, GROUPS, REVOKED, is_stored
 from mqtt_client import Client
@@ -38,7 +38,7 @@ class certificate_test(unittest.TestCase):
         self.folder, self.admin_key = Path(self.enterContext(temporary_folder())), ""
         for name, subject in [("server", "localhost"), ("partners", "Partners"), ("meters", "Meters"), ("other", "Meters")]:
             self.openssl(name, "/CN=" + subject)
-        self.node = Checked.at(self.folder / "node", {
+        self.node = Checked.at(self.folder / "node", hosting("devices", "shop") | {
             "BV_NODE_SAMPLE_DATA": "false", "BV_TLS_CERTIFICATE": self.folder / "server.crt", "BV_TLS_KEY": self.folder / "server.key",
             "BV_TLS_CLIENT_AUTHORITY": self.folder / "partners.crt", "BV_TLS_DEVICE_CERTIFICATES": "true",
             "BV_MQTT_ENABLED": "true", "BV_ACCESS_CERTIFICATES": "billing role=staff"})

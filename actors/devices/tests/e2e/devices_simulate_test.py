@@ -1,4 +1,5 @@
 """`bv devices simulate` against a real node."""
+# covers: actors/devices/cli/*.cpp
 import json
 import signal
 import socket
@@ -9,7 +10,7 @@ from datetime import datetime
 from pathlib import Path
 from typing import Any
 
-from bv_node import Node, binary, eventually, temporary_folder
+from bv_node import Node, binary, eventually, hosting, temporary_folder
 
 FAILURE, USAGE_ERROR = 1, 2
 
@@ -25,7 +26,7 @@ class SimulateTest(unittest.TestCase):
         self.folder = Path(folder.name)
 
     def start_node(self, sample_data: bool = False) -> None:
-        self.node = Node(self.folder, {"BV_NODE_SAMPLE_DATA": str(sample_data).lower()})
+        self.node = Node(self.folder, hosting("devices", "shop") | {"BV_NODE_SAMPLE_DATA": str(sample_data).lower()})
         self.addCleanup(self.node.close)
         self.node.start()
         self.node.settings["BV_HTTP_LISTEN"] = f"127.0.0.1:{self.node.port}"

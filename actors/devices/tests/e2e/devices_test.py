@@ -9,7 +9,7 @@ import unittest
 from pathlib import Path
 from typing import Any
 
-from bv_node import Answer, eventually, temporary_folder
+from bv_node import Answer, eventually, hosting, temporary_folder
 from checked import Checked, bearer, code_of
 from mqtt_client import Client
 from mqtt_packets import V5
@@ -30,7 +30,8 @@ class fleet_test(unittest.TestCase):
 
     @classmethod
     def setUpClass(cls) -> None:
-        cls.node = Checked.at(Path(cls.enterClassContext(temporary_folder())), {"BV_NODE_SAMPLE_DATA": "false", "BV_MQTT_ENABLED": "true"})
+        cls.node = Checked.at(Path(cls.enterClassContext(temporary_folder())), hosting("devices", "shop") | {
+            "BV_NODE_SAMPLE_DATA": "false", "BV_MQTT_ENABLED": "true"})
         cls.addClassCleanup(cls.node.close)
         cls.node.start()
         cls.admin_key = cls.node.key("root", "--role", "admin")
@@ -296,7 +297,8 @@ class fleet_test(unittest.TestCase):
 
 class provisioning_test(unittest.TestCase):
     def test_provisioning_is_limited_and_audited_and_journals_only_changes(self) -> None:
-        node = Checked.at(Path(self.enterContext(temporary_folder())), {"BV_NODE_SAMPLE_DATA": "false", "BV_RATES_COMMANDS_PER_ADDRESS": 6})
+        node = Checked.at(Path(self.enterContext(temporary_folder())), hosting("devices", "shop") | {
+            "BV_NODE_SAMPLE_DATA": "false", "BV_RATES_COMMANDS_PER_ADDRESS": 6})
         self.addCleanup(node.close)
         node.start()
         admin = bearer(node.key("root", "--role", "admin", "--tenant", "acme"))
@@ -326,8 +328,9 @@ class config_test(unittest.TestCase):
     def test_a_node_starts_with_a_key_file_from_windows_and_warns_of_a_rate_for_an_unknown_role(self) -> None:
         folder = Path(self.enterContext(temporary_folder()))
         (folder / "key").write_bytes(b"\xef\xbb\xbf" + b"5a" * 32 + b"\r\n")
-        node = Checked.at(folder / "node", {"BV_NODE_SAMPLE_DATA": "false", "BV_STORAGE_ENCRYPTION_KEY_FILE": folder / "key",
-                                            "BV_RATES_ROLES": "device 5000,devices 5000"})
+        node = Checked.at(folder / "node", hosting("devices", "shop") | {
+            "BV_NODE_SAMPLE_DATA": "false", "BV_STORAGE_ENCRYPTION_KEY_FILE": folder / "key",
+            "BV_RATES_ROLES": "device 5000,devices 5000"})
         self.addCleanup(node.close)
         node.start()
         self.assertEqual([json.loads(line)["role"] for line in node.log.splitlines() if "names an unknown role" in line], ["devices"])

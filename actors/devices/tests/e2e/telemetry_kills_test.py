@@ -4,7 +4,7 @@ import threading
 import time
 import unittest
 
-from bv_node import Node, Unreachable, eventually, pause, temporary_folder
+from bv_node import Node, Unreachable, eventually, hosting, pause, temporary_folder
 from cluster import Cluster
 from telemetry_client import SHORT_BATCHES, batches_dropped, check_series, points_of, write
 
@@ -41,7 +41,7 @@ class Device(threading.Thread):
 
 class telemetry_kills_test(unittest.TestCase):
     def test_no_acknowledged_point_is_lost_or_counted_twice(self) -> None:
-        cluster = Cluster(self.enterContext(temporary_folder()), shards=4)
+        cluster = Cluster(self.enterContext(temporary_folder()), shards=4, settings=hosting("devices"))
         self.addCleanup(cluster.close)
         for node in cluster.nodes.values():
             node.settings.update(SHORT_BATCHES)

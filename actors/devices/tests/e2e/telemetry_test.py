@@ -11,7 +11,7 @@ import unittest
 from pathlib import Path
 from typing import Any
 
-from bv_node import Answer, Node, binary, eventually, temporary_folder
+from bv_node import Answer, Node, binary, eventually, hosting, temporary_folder
 from cluster import Cluster, admin
 from telemetry_client import BASE, SHORT_BATCHES, batches_dropped, check_series, points_of, write
 
@@ -31,7 +31,7 @@ class telemetry_test(unittest.TestCase):
         self.now_ms = int(time.time()) * 1000
 
     def node(self, name: str = "node", **settings: Any) -> Node:
-        node = Node(self.folder / name, {"BV_NODE_SAMPLE_DATA": "false", "BV_CLUSTER_SHARDS": 2, **settings})
+        node = Node(self.folder / name, hosting("devices") | {"BV_CLUSTER_SHARDS": 2, **settings})
         self.addCleanup(node.close)
         return node
 
@@ -169,7 +169,7 @@ class telemetry_test(unittest.TestCase):
         check_series(restored.start(), device, points)
 
     def test_a_new_member_gets_the_points_whose_batches_are_gone(self) -> None:
-        cluster = Cluster(self.folder, shards=2)
+        cluster = Cluster(self.folder, shards=2, settings=hosting("devices"))
         self.addCleanup(cluster.close)
         for node in cluster.nodes.values():
             node.settings.update(SHORT_BATCHES, BV_NODE_SAMPLE_DATA="false")

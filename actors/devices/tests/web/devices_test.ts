@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Locator, Page } from "playwright-core";
-import type { AlertRule, Device, Fleet } from "../../protocols/web/shared/client";
+import type { AlertRule, Device, Fleet } from "../../../../protocols/web/shared/client";
 import { button, command, fill, markup, row } from "../../../../tests/web/harness/desk_steps";
 import { api, eventually, judge, startShop, visit, visitAs } from "../../../../tests/web/harness/browser";
 

@@ -4,7 +4,7 @@ import unittest
 from pathlib import Path
 from typing import Any
 
-from bv_node import Answer
+from bv_node import Answer, hosting
 from checked import Browser, Checked, bearer, code_of
 from event_stream import Stream
 
@@ -22,7 +22,7 @@ class feed_test(unittest.TestCase):
 
     @classmethod
     def setUpClass(cls) -> None:
-        cls.node = Checked.at(Path(cls.enterClassContext(tempfile.TemporaryDirectory(prefix="bv-e2e-"))))
+        cls.node = Checked.at(Path(cls.enterClassContext(tempfile.TemporaryDirectory(prefix="bv-e2e-"))), hosting("chat", "feed", "shop"))
         cls.addClassCleanup(cls.node.close)
         cls.node.start()
         cls.keys = {}

@@ -1,10 +1,10 @@
 // Tall and edited texts on the feed page, against a real node.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { api, startShop } from "../../../../tests/web/harness/browser";
+import { api, hosting, startShop } from "../../../../tests/web/harness/browser";
 import { button, look, shows, tabTo, visitNamed } from "../../../../tests/web/harness/social_steps";
 
-const node = await startShop("dev", { BV_NODE_SAMPLE_DATA: "false" });
+const node = await startShop("dev", hosting("feed"));
 const feed = (method: string, path: string, body: unknown): Promise<unknown> => api(node, "ada", method, `/api/bv/feed${path}`, body);
 await feed("PUT", "/me", { name: "Ada" });
 

@@ -4,7 +4,7 @@ import unittest
 from pathlib import Path
 from typing import Any
 
-from bv_node import Node, eventually, temporary_folder
+from bv_node import Node, eventually, hosting, temporary_folder
 from checked import Checked, bearer, code_of
 
 EXPERIMENTS, EXPOSURES = "/api/bv/experiments", "/api/bv/exposures"
@@ -22,7 +22,7 @@ class experiments_test(unittest.TestCase):
 
     @classmethod
     def setUpClass(cls) -> None:
-        cls.node = Node(Path(cls.enterClassContext(temporary_folder())), {})
+        cls.node = Node(Path(cls.enterClassContext(temporary_folder())), hosting("feed", "shop"))
         cls.addClassCleanup(cls.node.close)
         cls.node.start()
 
@@ -83,7 +83,7 @@ class experiments_test(unittest.TestCase):
         self.assertEqual(self.conversions_of("feed-ranking"), 1)
 
     def test_staff_run_experiments_and_customers_only_take_part(self) -> None:
-        node = Checked.at(Path(self.enterContext(temporary_folder())))
+        node = Checked.at(Path(self.enterContext(temporary_folder())), hosting("feed", "shop"))
         self.addCleanup(node.close)
         node.start()
         staff, customer = bearer(node.key("mia", "--role", "staff")), bearer(node.key("ada", "--role", "customer"))

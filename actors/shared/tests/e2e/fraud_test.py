@@ -10,7 +10,7 @@ import threading
 import unittest
 from pathlib import Path
 
-from bv_node import binary, eventually, temporary_folder
+from bv_node import binary, eventually, hosting, temporary_folder
 from checked import Checked, bearer, code_of
 
 # One mug is allowed, three are held and nine are declined.
@@ -40,7 +40,7 @@ class Relay(socketserver.BaseRequestHandler):
 
 class fraud_test(unittest.TestCase):
     def setUp(self):
-        self.node = Checked.at(Path(self.enterContext(temporary_folder())))
+        self.node = Checked.at(Path(self.enterContext(temporary_folder())), hosting("shop"))
         self.addCleanup(self.node.close)
         self.node.start()
         self.keys = {name: self.node.key(name, "--role", role) for name, role in (("boss", "admin"), ("mia", "staff"), ("ann", "customer"))}

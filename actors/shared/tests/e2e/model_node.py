@@ -5,7 +5,7 @@ import subprocess
 import unittest
 from pathlib import Path
 
-from bv_node import Node, binary, temporary_folder
+from bv_node import Node, binary, hosting, temporary_folder
 
 
 class ModelTest(unittest.TestCase):
@@ -13,7 +13,7 @@ class ModelTest(unittest.TestCase):
         folder = temporary_folder()
         self.addCleanup(folder.cleanup)
         self.folder = Path(folder.name)
-        self.node = Node(self.folder, {"BV_NODE_SAMPLE_DATA": "false"})
+        self.node = Node(self.folder, hosting("wallet"))
         self.addCleanup(self.node.close)
         self.node.start()
 

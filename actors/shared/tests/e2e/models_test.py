@@ -1,5 +1,6 @@
 """`bv model` on a real node: training, import, evaluation and rollout, with invalid files and a kill."""
 # covers: actors/shared/models/domain.cpp actors/shared/models/sim/*.cpp
+# covers: actors/wallet/cli/model_command.cpp actors/wallet/cli/model/*.cpp
 import json
 import math
 import random

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from bv_node import Answer, eventually, temporary_folder
+from bv_node import Answer, eventually, hosting, temporary_folder
 from checked import Browser, Checked, bearer
 from event_stream import Stream
 
@@ -45,7 +45,7 @@ class User:
 
 class privacy_shared_test(unittest.TestCase):
     def setUp(self) -> None:
-        self.node = Checked.at(Path(self.enterContext(temporary_folder())), {"BV_NODE_SAMPLE_DATA": "false"})
+        self.node = Checked.at(Path(self.enterContext(temporary_folder())), hosting("chat", "feed", "shop") | {"BV_NODE_SAMPLE_DATA": "false"})
         self.addCleanup(self.node.close)
         self.node.start()
         self.zora, self.ben = (self.user(Browser(self.node).sign_up(f"{name}@example.com").principal()) for name in ("zora", "ben"))

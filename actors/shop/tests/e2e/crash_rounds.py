@@ -15,7 +15,7 @@ import threading
 import time
 from dataclasses import dataclass, field
 
-from bv_node import Node, Unreachable, temporary_folder
+from bv_node import Node, Unreachable, hosting, temporary_folder
 from shop import Client, Command, audit, events_of, products, send, wait_for_saga, wait_until_no_saga_runs
 
 WORKERS = 6
@@ -221,7 +221,7 @@ def main():
     parser.add_argument("--seed", type=int, default=1)
     options = parser.parse_args()
     with temporary_folder() as folder:
-        node = Node(folder)
+        node = Node(folder, hosting("shop"))
         rounds = Rounds(node, options.seed)
         try:
             books = rounds.run(options.rounds)

@@ -3,7 +3,7 @@ import unittest
 from datetime import datetime, timedelta, timezone
 from pathlib import Path
 
-from bv_node import eventually, temporary_folder
+from bv_node import eventually, hosting, temporary_folder
 from checked import Checked, bearer, code_of
 
 API = "/api/bv/day-end"
@@ -12,7 +12,7 @@ SETTINGS = f"{API}/settings/main"
 
 class day_end_test(unittest.TestCase):
     def setUp(self):
-        self.node = Checked.at(Path(self.enterContext(temporary_folder())), {"BV_PAYMENTS_APPROVE_PERCENT": 100})
+        self.node = Checked.at(Path(self.enterContext(temporary_folder())), hosting("shop") | {"BV_PAYMENTS_APPROVE_PERCENT": 100})
         self.addCleanup(self.node.close)
         self.node.start()
         self.keys = {who: self.node.key(who, "--role", role) for who, role in (("mia", "staff"), ("ada", "customer"))}

@@ -10,7 +10,7 @@ from email.message import EmailMessage
 from pathlib import Path
 from typing import Any
 
-from bv_node import eventually, temporary_folder
+from bv_node import eventually, hosting, temporary_folder
 from checked import Checked, bearer, code_of
 from receivers import MailServer, PushService, part_of
 
@@ -33,8 +33,9 @@ class letters_test(unittest.TestCase):
     def setUpClass(cls) -> None:
         folder = Path(cls.enterClassContext(temporary_folder()))
         cls.mails, cls.pushes = MailServer(), PushService(folder)
-        cls.node = Checked.at(folder, {"BV_MAIL_SMTP": cls.mails.url, "BV_MAIL_FROM": "shop@shop.example", "BV_LETTERS_SITE": "https://shop.example",
-                                       "BV_PAYMENTS_APPROVE_PERCENT": 100, **cls.pushes.settings})
+        cls.node = Checked.at(folder, hosting("shop") | {
+            "BV_MAIL_SMTP": cls.mails.url, "BV_MAIL_FROM": "shop@shop.example", "BV_LETTERS_SITE": "https://shop.example",
+            "BV_PAYMENTS_APPROVE_PERCENT": 100, **cls.pushes.settings})
         for close in (cls.mails.close, cls.pushes.close, cls.node.close):
             cls.addClassCleanup(close)
         cls.node.start()

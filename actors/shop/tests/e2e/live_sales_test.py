@@ -4,7 +4,7 @@ import unittest
 from datetime import datetime, timezone
 from pathlib import Path
 
-from bv_node import Node, eventually, temporary_folder
+from bv_node import Node, eventually, hosting, temporary_folder
 
 PATH = "/api/bv/analytics/sales"
 PERIODS = {"hour": 60, "day": 24, "week": 7, "month": 30}
@@ -14,7 +14,7 @@ class live_sales_test(unittest.TestCase):
     def setUp(self):
         folder = Path(self.enterContext(temporary_folder()))
         # The read model follows carts, which must not prevent their retention.
-        self.node = Node(folder, {"BV_RETENTION_KEEP": "cart 90d"})
+        self.node = Node(folder, hosting("shop") | {"BV_RETENTION_KEEP": "cart 90d"})
         self.addCleanup(self.node.close)
         self.node.start()
 

@@ -1,5 +1,6 @@
 """`bv probe` against real nodes, and against servers that fail."""
 # covers: actors/shop/cli/probe.cpp
+# covers: actors/shop/cli/probe_command.cpp protocols/command_line/subcommand.cpp
 import json
 import socket
 import ssl
@@ -10,7 +11,7 @@ from http.server import BaseHTTPRequestHandler, HTTPServer
 from pathlib import Path
 from typing import Any
 
-from bv_node import Node, binary, eventually, temporary_folder
+from bv_node import Node, binary, eventually, hosting, temporary_folder
 from checked import Checked
 
 STEPS = ["ready", "search", "reset", "add", "read", "checkout", "clear"]
@@ -44,7 +45,7 @@ class shop_test(unittest.TestCase):
 
     @classmethod
     def setUpClass(cls) -> None:
-        cls.node = Node(Path(cls.enterClassContext(temporary_folder())))
+        cls.node = Node(Path(cls.enterClassContext(temporary_folder())), hosting("shop"))
         cls.addClassCleanup(cls.node.close)
         cls.node.start()
 
@@ -130,7 +131,7 @@ class shop_test(unittest.TestCase):
 
 class login_test(unittest.TestCase):
     def test_it_needs_a_customer_key_of_its_own_user(self) -> None:
-        node = Checked.at(Path(self.enterContext(temporary_folder())))
+        node = Checked.at(Path(self.enterContext(temporary_folder())), hosting("shop"))
         self.addCleanup(node.close)
         node.start()
         key_file = node.folder / "probe.key"

@@ -3,7 +3,7 @@ import unittest
 from pathlib import Path
 from typing import Any
 
-from bv_node import Answer, eventually, temporary_folder
+from bv_node import Answer, eventually, hosting, temporary_folder
 from checked import Browser, Checked, bearer
 
 LISTS = "/api/bv/recommendations"
@@ -16,7 +16,7 @@ def accepted(response: Answer) -> Any:
 
 class recommendations_test(unittest.TestCase):
     def setUp(self) -> None:
-        self.node = Checked.at(Path(self.enterContext(temporary_folder())), {"BV_ACCESS_ROLES": "guest order:read order:write"})
+        self.node = Checked.at(Path(self.enterContext(temporary_folder())), hosting("shop") | {"BV_ACCESS_ROLES": "guest order:read order:write"})
         self.addCleanup(self.node.close)
         self.node.start()
         self.staff = bearer(self.node.key("clerk", "--role", "staff"))

@@ -3,7 +3,7 @@ import re
 import unittest
 from urllib.parse import quote
 
-from bv_node import Node, eventually, temporary_folder
+from bv_node import Node, eventually, hosting, temporary_folder
 from page_blocks import follow_page
 
 
@@ -20,7 +20,7 @@ class shop_test(unittest.TestCase):
     def setUpClass(cls):
         folder = temporary_folder()
         cls.addClassCleanup(folder.cleanup)
-        cls.node = Node(folder.name, {"BV_PAYMENTS_APPROVE_PERCENT": 100, "BV_NODE_SAMPLE_DATA": "false"})
+        cls.node = Node(folder.name, hosting("shop") | {"BV_PAYMENTS_APPROVE_PERCENT": 100, "BV_NODE_SAMPLE_DATA": "false"})
         cls.node.start()
         cls.addClassCleanup(cls.node.close)
 

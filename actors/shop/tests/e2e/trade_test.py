@@ -8,7 +8,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
 
-from bv_node import ROOT, Node, eventually, temporary_folder
+from bv_node import ROOT, Node, eventually, hosting, temporary_folder
 from checked import Checked, bearer, code_of
 from page_blocks import follow_page, nothing_is_behind
 from ports import free_ports
@@ -34,10 +34,10 @@ class trade_test(unittest.TestCase):
         return answer.json
 
     def test_the_page_about_trade_does_what_it_says(self) -> None:
-        self.assertGreater(follow_page(self.started(Node(self.folder, APPROVING)), "apps/pricing.md"), 8)
+        self.assertGreater(follow_page(self.started(Node(self.folder, hosting("shop") | APPROVING)), "apps/pricing.md"), 8)
 
     def test_after_the_simulators_week_and_a_kill_books_stock_and_reports_agree(self) -> None:
-        node = Node(self.folder, {"BV_NODE_SAMPLE_DATA": "false", "BV_HTTP_LISTEN": f"127.0.0.1:{free_ports(1)[0]}"})
+        node = Node(self.folder, hosting("shop") | {"BV_NODE_SAMPLE_DATA": "false", "BV_HTTP_LISTEN": f"127.0.0.1:{free_ports(1)[0]}"})
         player = Player(node, ROOT / "actors" / "shop" / "commerce" / "scenarios" / "week_of_trade.toml")
         node.settings |= {f"BV_PAYMENTS_{key.upper()}": value for key, value in player.scenario["processor"].items()}
         self.started(node)
@@ -81,7 +81,7 @@ class trade_test(unittest.TestCase):
         self.assertEqual(self.get(node, path)["refunds"][-1]["amount"], line["unitPrice"])
 
     def test_an_address_is_sealed_on_disk_and_seen_by_its_owner_and_staff_alone(self) -> None:
-        node = Checked.at(self.folder, APPROVING)
+        node = Checked.at(self.folder, hosting("shop") | APPROVING)
         self.started(node)
         ada, bob, staff = (bearer(node.key(who, "--role", role)) for who, role in (("ada", "customer"), ("bob", "customer"), ("mia", "staff")))
         name = "Adalgisa Quenneville"
@@ -107,7 +107,7 @@ class trade_test(unittest.TestCase):
         self.assertNotIn(name.encode(), node.all_that_it_wrote())
 
     def test_a_coupon_counts_by_email_address_and_the_books_export(self) -> None:
-        node = Checked.at(self.folder, APPROVING)
+        node = Checked.at(self.folder, hosting("shop") | APPROVING)
         self.started(node)
         ada, bob, staff = (bearer(node.key(who, "--role", role)) for who, role in (("ada", "customer"), ("bob", "customer"), ("mia", "staff")))
         terms = {"seller": {"name": "Shop", "address": "Here", "country": "DE"}, "taxRates": [{"country": "SE", "name": "VAT", "percent": "25"}]}

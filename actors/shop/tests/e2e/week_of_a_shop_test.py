@@ -6,7 +6,7 @@ from collections import Counter
 from dataclasses import dataclass, field
 from random import Random
 
-from bv_node import Node, binary, eventually, temporary_folder
+from bv_node import Node, binary, eventually, hosting, temporary_folder
 from page_blocks import nothing_is_behind
 
 DAYS = 7
@@ -32,7 +32,7 @@ class week_of_a_shop_test(unittest.TestCase):
     def setUp(self) -> None:
         folder = temporary_folder()
         self.addCleanup(folder.cleanup)
-        self.node = Node(folder.name, {"BV_PAYMENTS_APPROVE_PERCENT": 100, "BV_NODE_SAMPLE_DATA": "false"}).start()
+        self.node = Node(folder.name, hosting("shop") | {"BV_PAYMENTS_APPROVE_PERCENT": 100, "BV_NODE_SAMPLE_DATA": "false"}).start()
         self.addCleanup(self.node.close)
         self.random = Random(1)
         self.stalls = [Goods("TEA-JPY", 1_980, "JPY"), Goods("LAMP-KWD", 12_500, "KWD"), Goods("MUG-EUR", 14_90, "EUR")]

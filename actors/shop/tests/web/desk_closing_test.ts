@@ -1,7 +1,7 @@
 // The merchant enables the end-of-day job, and reads its results.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { BvClosing } from "../../protocols/web/shared/client";
+import type { BvClosing } from "../../../../protocols/web/shared/client";
 import { button, command, look, row } from "../../../../tests/web/harness/desk_steps";
 import { api, startShop, visit } from "../../../../tests/web/harness/browser";
 

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
-import type { Offers, Picture, Product, StockView } from "../../protocols/web/shared/client";
+import type { Offers, Picture, Product, StockView } from "../../../../protocols/web/shared/client";
 import { button, command, fill, goTo, look, markup, row, submit } from "../../../../tests/web/harness/desk_steps";
 import { api, startShop, visit } from "../../../../tests/web/harness/browser";
 import { stock } from "./showroom";

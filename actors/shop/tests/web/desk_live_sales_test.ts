@@ -1,7 +1,7 @@
 // The merchant watches carts turn into payments.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { Order } from "../../protocols/web/shared/client";
+import type { Order } from "../../../../protocols/web/shared/client";
 import { goTo, look, row } from "../../../../tests/web/harness/desk_steps";
 import { api, eventually, startShop, visit } from "../../../../tests/web/harness/browser";
 

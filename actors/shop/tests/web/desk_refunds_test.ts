@@ -4,7 +4,7 @@ import { spawn } from "node:child_process";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { test } from "node:test";
-import type { Order, Payment } from "../../protocols/web/shared/client";
+import type { Order, Payment } from "../../../../protocols/web/shared/client";
 import { button, command, look, row } from "../../../../tests/web/harness/desk_steps";
 import { api, eventually, startShop, visit } from "../../../../tests/web/harness/browser";
 import { named } from "./shop_steps";

@@ -1,6 +1,6 @@
 // Staff review held orders and label payments.
 import { test } from "node:test";
-import type { FraudCase, Order } from "../../protocols/web/shared/client";
+import type { FraudCase, Order } from "../../../../protocols/web/shared/client";
 import { button, command, goTo, look, row } from "../../../../tests/web/harness/desk_steps";
 import { api, eventually, startShop, visit } from "../../../../tests/web/harness/browser";
 

@@ -6,7 +6,7 @@ import type { AddressInfo } from "node:net";
 import { text } from "node:stream/consumers";
 import { test } from "node:test";
 import type { Page } from "playwright-core";
-import type { Directory } from "../../protocols/web/shared/client";
+import type { Directory } from "../../../../protocols/web/shared/client";
 import { serve } from "../../../../tests/protocols/access/clients/node.mjs";
 import { button, command, goTo, look, markup, row } from "../../../../tests/web/harness/desk_steps";
 import { api, eventually, startShop, visit, visitAs } from "../../../../tests/web/harness/browser";

@@ -1,6 +1,6 @@
 // Staff offer bank transfers, and record them in both directions.
 import { test } from "node:test";
-import type { Payment } from "../../protocols/web/shared/client";
+import type { Payment } from "../../../../protocols/web/shared/client";
 import { button, command, fill, goTo, look } from "../../../../tests/web/harness/desk_steps";
 import { api, eventually, startShop, visit } from "../../../../tests/web/harness/browser";
 import { named } from "./shop_steps";

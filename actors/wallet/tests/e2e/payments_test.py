@@ -1,5 +1,6 @@
 """Barcode payments as merchants and their customers meet them: barcodes are read by a program that we did not write, whoever shows a wrong one is told what is
 wrong with it, and the merchant sees the money at once."""
+# covers: actors/wallet/cli/ledger_command.cpp
 import re
 import subprocess
 import time
@@ -8,7 +9,7 @@ from concurrent.futures import ThreadPoolExecutor
 from datetime import datetime
 from pathlib import Path
 
-from bv_node import ROOT, Node, binary, eventually, temporary_folder
+from bv_node import ROOT, Node, binary, eventually, hosting, temporary_folder
 from event_stream import Stream
 from page_blocks import nothing_is_behind
 
@@ -23,7 +24,7 @@ class payments_test(unittest.TestCase):
         folder = temporary_folder()
         cls.addClassCleanup(folder.cleanup)
         cls.folder = Path(folder.name)
-        cls.node = Node(folder.name, {"BV_PAYMENTS_APPROVE_PERCENT": 100, "BV_NODE_SAMPLE_DATA": "false"})
+        cls.node = Node(folder.name, hosting("wallet") | {"BV_PAYMENTS_APPROVE_PERCENT": 100})
         cls.node.start()
         cls.addClassCleanup(cls.node.close)
         cls.bakery = cls.open_merchant("USD")
@@ -192,7 +193,7 @@ class payments_test(unittest.TestCase):
         """Each block of docs/apps/barcode-payments.md in one shell, when what the one before has caused is there; the lines below it are parts of what it prints."""
         folder = temporary_folder()
         self.addCleanup(folder.cleanup)
-        node = Node(folder.name, {"BV_PAYMENTS_APPROVE_PERCENT": 100, "BV_NODE_SAMPLE_DATA": "false"})
+        node = Node(folder.name, hosting("wallet") | {"BV_PAYMENTS_APPROVE_PERCENT": 100})
         node.start()
         self.addCleanup(node.close)
         blocks = BLOCK.findall((ROOT / "docs/apps/barcode-payments.md").read_text())

@@ -12,7 +12,7 @@ import sys
 import threading
 import time
 
-from bv_node import Node, binary, eventually, temporary_folder
+from bv_node import Node, binary, eventually, hosting, temporary_folder
 from shop import UNDECIDED, Client, Command
 
 OWNER = "market"  # all accounts are one user's, so one request can move money on any of them
@@ -154,7 +154,7 @@ def main():
     parser.add_argument("--seed", type=int, default=1)
     options = parser.parse_args()
     with temporary_folder() as folder:
-        node = Node(folder, {"BV_NODE_SAMPLE_DATA": "false", "BV_PAYMENTS_APPROVE_PERCENT": 100})
+        node = Node(folder, hosting("wallet") | {"BV_PAYMENTS_APPROVE_PERCENT": 100})
         rounds = Rounds(node, options.transfers, options.seed)
         try:
             rounds.run(options.kills)

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { test, type TestContext } from "node:test";
 import type { BrowserContextOptions, Page } from "playwright-core";
-import { api, eventually, judge, startShop, visit } from "../../../../tests/web/harness/browser";
+import { api, eventually, hosting, judge, startShop, visit } from "../../../../tests/web/harness/browser";
 import { balanceOf, enter, follow, openWallet, phone, press, told, usd } from "./wallets";
 
-const node = await startShop("dev", { BV_NODE_SAMPLE_DATA: "false" });
+const node = await startShop("dev", hosting("wallet"));
 const sends = "**/api/actors/intent/*/send";
 await api(node, "boss", "PUT", "/api/limits/wallet", { approvalAbove: 100_00 });
 

@@ -1,5 +1,5 @@
 access_modules = custom_target('access_client_modules', kwargs: npm_modules, input: ['package.json', 'package-lock.json'])
-if not has_shop
+if not has_all_apps
   subdir_done()
 endif
 policy_judge = executable('policy_judge', '../policy_judge.cpp', schema_fixtures, dependencies: [http_dep, app_domains_dep, boost_dep])

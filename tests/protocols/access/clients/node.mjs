@@ -1,4 +1,4 @@
-// A real node in auth mode jwt, and a browser without scripts. Arguments of each test: the program, and node_modules.
+// A real node, and a browser without scripts. Arguments of each test: the program, and node_modules.
 import assert from "node:assert/strict";
 import { execFile, execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
@@ -44,6 +44,12 @@ const isReady = (url, env) => (env.BV_TLS_CERTIFICATE
   ? promisify(execFile)("curl", ["--fail", "--insecure", `${url.replace("http", "https")}/readyz`]).then(() => true, () => false)
   : fetch(`${url}/readyz`).then((it) => it.ok, () => false));
 
+export const devMode = { BV_AUTH_MODE: "dev", BV_ACCESS_URL: undefined, BV_ACCESS_KEY_FILE: undefined, BV_ACCESS_TENANTS: undefined };
+
+/** The settings of a node that hosts only these applications. The sample data belongs to the shop. */
+export const hosting = (...apps) => ({ BV_NODE_APPS: apps.join() || "none", BV_NODE_SAMPLE_DATA: String(apps.includes("shop")) });
+
+/** By default in auth mode jwt and without sample data. A setting that is `undefined` is omitted. */
 export async function startNode(settings = {}, nodeArguments = /** @type {string[]} */ ([])) {
   const folder = mkdtempSync(join(tmpdir(), "bv-access-"));
   const place = await serve(), port = place.address().port, url = `http://localhost:${port}`;
@@ -70,9 +76,11 @@ export async function startNode(settings = {}, nodeArguments = /** @type {string
     assert.equal(code, 0, log.slice(-3000));
   });
   await start();
+  if (env.BV_NODE_SAMPLE_DATA === "true") await eventually("the sample data is there", () => log.includes("sample data is there"));
   const mail = join(folder, "data", "mail");
   return {
     url,
+    port,
     address: `127.0.0.1:${port}`,
     socket: join(folder, "data", "rpc.sock"),
     log: () => log,

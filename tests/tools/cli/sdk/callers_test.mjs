@@ -3,11 +3,11 @@ import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { test } from "node:test";
-import { accepted, browserModules, compiled, dropAnswer, folder, library, load, output, pass, program, refuse, startNode, startProxy, stocked } from "./workshop.mjs";
+import { accepted, browserModules, compiled, dropAnswer, folder, library, load, output, pass, program, refuse, startShop, startProxy, stocked } from "./workshop.mjs";
 
 const text = output(program, "client", "ts"), { connect } = await load("shop", text);
 const proxy = await startProxy();
-const node = (proxy.node = await startNode({
+const node = (proxy.node = await startShop({
   BV_AUTH_MODE: "jwt", BV_ACCESS_URL: proxy.url, BV_ACCESS_KEY_FILE: join(folder, "access.keys"), BV_ACCESS_TENANTS: "acme localhost",
 }));
 const key = (...more) => node.bv("access", "key", "boss", "--role", "admin", ...more).key;

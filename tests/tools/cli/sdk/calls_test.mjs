@@ -6,11 +6,11 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { promisify } from "node:util";
 import {
-  accepted, all, compiled, complaints, dropAnswer, dropRequest, eventually, hang, load, output, pass, program, put, refuse, root, say, startNode, startProxy, stocked,
+  accepted, all, compiled, complaints, dropAnswer, dropRequest, eventually, hang, load, output, pass, program, put, refuse, root, say, startShop, startProxy, stocked,
 } from "./workshop.mjs";
 
 const text = output(program, "client", "ts"), { connect, ProblemError } = await load("shop", text);
-const node = await startNode(), proxy = await startProxy(node);
+const node = await startShop(), proxy = await startProxy(node);
 const direct = (user) => connect({ url: node.url, user, retryForMs: 120_000 });
 const through = (user, more) => connect({ url: proxy.url, user, retryForMs: 120_000, ...more });
 const mug = { sku: "MUG-1" }, mugsOf = async (user) => accepted(await direct(user).state("cart")).lines[0]?.quantity ?? 0;
@@ -21,7 +21,7 @@ test("the examples of the docs compile, and print what they say, whether the pay
   const blocks = [...readFileSync(join(root, "docs/api/clients.md"), "utf8").matchAll(/^```ts\n(.*?)^```/gms)].map((found) => found[1]).join("\n");
   assert.equal(complaints([put("docs.ts", blocks)]), "");
   for (const approved of ["100", "0"]) {
-    const { url } = await startNode({ BV_PAYMENTS_APPROVE_PERCENT: approved });
+    const { url } = await startShop({ BV_PAYMENTS_APPROVE_PERCENT: approved });
     await stocked(connect({ url, user: "staff" }), "MUG-1");
     const script = put("docs.js", compiled(blocks.replace("http://127.0.0.1:8080", url)));
     const { stdout } = await promisify(execFile)(process.execPath, [script], { timeout: 120_000 });

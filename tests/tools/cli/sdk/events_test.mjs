@@ -1,10 +1,10 @@
 // The TypeScript client's stream of events at a real node: cut, silenced, and with the node killed under it.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { accepted, all, dropRequest, eventually, load, output, pass, program, refuse, say, startNode, startProxy, stocked } from "./workshop.mjs";
+import { accepted, all, dropRequest, eventually, load, output, pass, program, refuse, say, startShop, startProxy, stocked } from "./workshop.mjs";
 
 const { connect, ProblemError } = await load("shop", output(program, "client", "ts"));
-const node = await startNode(), proxy = await startProxy(node), steady = await startProxy(node);
+const node = await startShop(), proxy = await startProxy(node), steady = await startProxy(node);
 const through = (more) => connect({ url: proxy.url, user: "staff", retryForMs: 120_000, ...more });
 const writer = connect({ url: steady.url, user: "staff", retryForMs: 120_000 });
 const add = async (who) => accepted(await writer.ask(`cart/${who}`, "addItem", { sku: "MUG-1" }));
@@ -74,9 +74,7 @@ test("kill -9 under a stream and under commands: each acts once, and is told onc
   for (let round = 0; round < 2; ++round) {
     const before = seen.length, lost = losses.length;
     await eventually("events come", () => seen.length > before + 40);
-    await node.kill();
-    await eventually("the loss is noticed", () => losses.length > lost);
-    await node.start();
+    await node.restart("SIGKILL", () => eventually("the loss is noticed", () => losses.length > lost));
   }
   stop = true;
   await Promise.all(writers);

@@ -1,7 +1,7 @@
 // A folder in which clients are made and compiled, real nodes, and a proxy that spoils what it is told to.
 // Arguments of each test: the program, sdk_dump, node_modules with TypeScript, node_modules with playwright-core.
 import assert from "node:assert/strict";
-import { execFileSync, spawn } from "node:child_process";
+import { execFileSync } from "node:child_process";
 import { once } from "node:events";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { createServer, request } from "node:http";
@@ -10,10 +10,11 @@ import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { pipeline } from "node:stream";
 import { after } from "node:test";
-import { setTimeout as pause } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { inspect } from "node:util";
+import { devMode, eventually, startNode } from "../../../protocols/access/clients/node.mjs";
 
+export { eventually };
 export const [program, dump, modules, browserModules] = process.argv.slice(2).map((path) => resolve(path));
 export const root = fileURLToPath(new URL("../../../..", import.meta.url));
 export const library = (name, from) => createRequire(join(from, "any.js"))(name);
@@ -52,14 +53,6 @@ export function load(name, text) {
   return import(put(`${name}.js`, compiled(text)));
 }
 
-export async function eventually(what, look) {
-  for (const deadline = Date.now() + 120_000; Date.now() < deadline; await pause(20)) {
-    const seen = await look();
-    if (seen) return seen;
-  }
-  assert.fail(`${what}: not within 120 s`);
-}
-
 export const accepted = (result) => (assert.equal(result.ok, true, inspect(result)), result.value);
 
 export async function all(iterable) {
@@ -68,39 +61,10 @@ export async function all(iterable) {
   return seen;
 }
 
-/** With the sample data. Each start has another port. */
-export async function startNode(settings = {}) {
-  const data = mkdtempSync(join(folder, "node-"));
-  const env = {
-    ...process.env, BV_NODE_DATA_DIR: data, BV_NODE_SAMPLE_DATA: "true", BV_LOG_FORMAT: "json",
-    BV_HTTP_LISTEN: "127.0.0.1:0", BV_RPC_LISTEN: "127.0.0.1:0", BV_PAYMENTS_APPROVE_PERCENT: "100", ...settings,
-  };
-  let child, ended, log;
-  const node = {
-    socket: join(data, "rpc.sock"),
-    bv: (...words) => JSON.parse(execFileSync(program, [...words, "--json"], { env })),
-    async start() {
-      log = "";
-      child = spawn(program, ["node"], { env });
-      ended = once(child, "exit");
-      for (const stream of [child.stdout, child.stderr]) stream.on("data", (text) => (log += text));
-      node.port = await eventually("the node serves", () => (assert.equal(child.exitCode, null, log), log.match(/"serving".*?"address":"[^"]*:(\d+)"/)?.[1]));
-      node.url = `http://127.0.0.1:${node.port}`;
-      await eventually("the sample data is there", () => log.includes("sample data is there"));
-    },
-    async kill() {
-      node.port = undefined;
-      child.kill("SIGKILL");
-      assert.deepEqual(await ended, [null, "SIGKILL"], log.slice(-3000));
-    },
-  };
-  process.on("exit", () => child.kill("SIGKILL"));
-  after(async () => {
-    child.kill();
-    assert.equal((await ended)[0], 0, log.slice(-3000));
-  });
-  await node.start();
-  return node;
+/** With the sample data. Its URL has no host name, which could select a tenant. */
+export async function startShop(settings = {}) {
+  const node = await startNode({ ...devMode, BV_NODE_SAMPLE_DATA: "true", ...settings });
+  return { ...node, url: `http://${node.address}` };
 }
 
 /** The shelves are filled by a reaction, a moment after the products are there. */
@@ -129,7 +93,6 @@ export async function startProxy(node) {
       seen.body = Buffer.concat(await all(asked)).toString();
       proxy.seen.push(seen);
       const ask = () => new Promise((told, failed) => {
-        assert.ok(proxy.node.port, "the node is away");
         request({ host: "127.0.0.1", port: proxy.node.port, method: asked.method, path: asked.url, headers: asked.headers, agent: false }, told)
           .on("error", failed).end(seen.body);
       });

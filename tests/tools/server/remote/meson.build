@@ -5,10 +5,13 @@ unit_tests += {'remote': {'program': 'tools', 'suite': 'tools',
 remote_modules = custom_target('remote_modules', kwargs: npm_modules, input: ['../../../../protocols/web/package.json', '../../../../protocols/web/package-lock.json'])
 remote_environment = {'BV_BINARY': bv.full_path(), 'BV_NPM_MODULES': meson.current_build_dir() / 'node_modules', 'PYTHONDONTWRITEBYTECODE': '1'}
 foreach script : ['../../../e2e/remote_test.py', '../../../e2e/remote_faults_test.py']
-  test('e2e ' + fs.stem(script), python, args: files(script), suite: 'e2e',
+  test('e2e ' + fs.stem(script), python, args: files(script), suite: ['e2e', 'bare'],
     depends: [bv, remote_modules], timeout: 300, env: remote_environment)
 endforeach
 
+if not has_all_apps
+  subdir_done()
+endif
 # The default group has the cases that restart nothing.
 remote_sagas = files('../../../e2e/remote_sagas_test.py')
 test('e2e remote_sagas_test', python, args: [remote_sagas, '-k', 'test_the_steps', '-k', 'test_check', '-k', 'test_a_mistake',

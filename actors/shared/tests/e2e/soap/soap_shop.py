@@ -3,7 +3,7 @@ import unittest
 from pathlib import Path
 from typing import Any
 
-from bv_node import ROOT, Node, binary, eventually, temporary_folder
+from bv_node import ROOT, Node, binary, eventually, hosting, temporary_folder
 
 __all__ = ["GATEWAY_PATH", "PASSWORD", "PRICE", "ROOT", "WITHIN_S", "Node", "SoapShopTest", "binary", "eventually"]
 
@@ -18,7 +18,7 @@ class SoapShopTest(unittest.TestCase):
         self.folder = Path(self.enterContext(temporary_folder()))
 
     def start(self, settings: dict[str, Any], config: Path | None = None) -> None:
-        self.node = Node(self.folder, {"BV_NODE_SAMPLE_DATA": "false", "SOAP_PASSWORD": PASSWORD, **settings}, config=config)
+        self.node = Node(self.folder, hosting("shop") | {"BV_NODE_SAMPLE_DATA": "false", "SOAP_PASSWORD": PASSWORD, **settings}, config=config)
         self.addCleanup(self.node.close)
         self.node.start()
         self.post("/api/catalog/products",

@@ -21,7 +21,7 @@ from pathlib import Path
 
 import stripe_double as double
 
-from bv_node import Answer, Node, Unreachable, eventually, pause, temporary_folder
+from bv_node import Answer, Node, Unreachable, eventually, hosting, pause, temporary_folder
 from cluster import Cluster, at_rest
 from ports import free_ports
 from shop import SAGA_TIMEOUT_S, UNDECIDED, Client, Command, audit, events_of, send, wait_until_no_saga_runs
@@ -173,8 +173,8 @@ def main() -> int:
         stripe.handle_error = lambda *_: None  # killed nodes break their connections
         key_file = Path(folder) / "stripe.key"
         key_file.write_text(double.KEY)
-        cluster = Cluster(folder) if options.nodes == 3 else None
-        nodes = list(cluster.nodes.values()) if cluster else [Node(Path(folder) / "node")]
+        cluster = Cluster(folder, settings=hosting("shop")) if options.nodes == 3 else None
+        nodes = list(cluster.nodes.values()) if cluster else [Node(Path(folder) / "node", hosting("shop"))]
         for node, port in zip(nodes, free_ports(len(nodes))):
             node.settings.update({"BV_NODE_SAMPLE_DATA": "false", "BV_STRIPE_ENABLED": "true", "BV_STRIPE_URL": stripe.url,
                                   "BV_STRIPE_KEY": f"file:{key_file}", "BV_STRIPE_WEBHOOK_SECRET": "env:SIGNED_WITH",

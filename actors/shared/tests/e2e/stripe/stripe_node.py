@@ -5,7 +5,7 @@ from typing import Any
 
 import stripe_double as double
 
-from bv_node import Node, eventually, temporary_folder
+from bv_node import Node, eventually, hosting, temporary_folder
 
 PRICE = 2500
 WITHIN_S = 90
@@ -20,7 +20,7 @@ class StripeNodeTest(unittest.TestCase):
         self.key_file = Path(folder.name) / "stripe.key"
         if key:
             self.key_file.write_text(key)
-        self.node = Node(Path(folder.name), {
+        self.node = Node(Path(folder.name), hosting("shop") | {
             "BV_NODE_SAMPLE_DATA": "false", "BV_STRIPE_ENABLED": "true", "BV_STRIPE_URL": self.stripe.url,
             "BV_STRIPE_RETURN_URL": "https://shop.example", "BV_STRIPE_KEY": f"file:{self.key_file}",
             "BV_STRIPE_WEBHOOK_SECRET": "env:SIGNED_WITH", "SIGNED_WITH": double.WEBHOOK_SECRET, **settings})

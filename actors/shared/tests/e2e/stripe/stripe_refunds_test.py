@@ -6,7 +6,7 @@ from typing import Any
 import stripe_double as double
 from stripe_account import DISPUTE_FEE
 
-from bv_node import Node, eventually, temporary_folder
+from bv_node import Node, eventually, hosting, temporary_folder
 
 PRICE = 2500
 WITHIN_S = 90
@@ -22,7 +22,7 @@ class stripe_refunds_test(unittest.TestCase):
         self.stripe = double.Stripe()
         self.addCleanup(self.stripe.close)
         self.account = self.stripe.account
-        self.node = Node(folder, {
+        self.node = Node(folder, hosting("shop") | {
             "BV_NODE_SAMPLE_DATA": "false", "BV_STRIPE_ENABLED": "true", "BV_STRIPE_URL": self.stripe.url,
             "BV_STRIPE_KEY": "env:API_KEY", "API_KEY": double.KEY,
             "BV_STRIPE_WEBHOOK_SECRET": "env:SIGNED_WITH", "SIGNED_WITH": double.WEBHOOK_SECRET})

@@ -5,7 +5,7 @@ from typing import Any
 
 import stripe_double as double
 
-from bv_node import Node, eventually, temporary_folder
+from bv_node import Node, eventually, hosting, temporary_folder
 
 PRICE = 2500
 WITHIN_S = 90
@@ -19,7 +19,7 @@ class stripe_shop_test(unittest.TestCase):
         self.addCleanup(self.stripe.close)
         key_file = Path(folder.name) / "stripe.key"
         key_file.write_text(double.KEY + "\n")
-        self.node = Node(Path(folder.name), {
+        self.node = Node(Path(folder.name), hosting("shop") | {
             "BV_NODE_SAMPLE_DATA": "false", "BV_LOG_LEVEL": "debug", "BV_STRIPE_ENABLED": "true", "BV_STRIPE_URL": self.stripe.url,
             "BV_STRIPE_KEY": f"file:{key_file}", "BV_STRIPE_WEBHOOK_SECRET": "env:SIGNED_WITH", "SIGNED_WITH": double.WEBHOOK_SECRET})
         self.addCleanup(self.node.close)

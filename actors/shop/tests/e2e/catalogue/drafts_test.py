@@ -5,7 +5,7 @@ import unittest
 from pathlib import Path
 from typing import Any
 
-from bv_node import Node, binary, temporary_folder
+from bv_node import Node, binary, hosting, temporary_folder
 from web_socket import WebSocket
 from caf_clients import gateway_settings
 from wires import WAYS, elements_of, grpc_body, run, shown, socket_of
@@ -23,8 +23,9 @@ def names_in(events: list[Any]) -> list[str]:
 
 class drafts_test(unittest.TestCase):
     def setUp(self) -> None:
-        self.node = Node(Path(self.enterContext(temporary_folder())), {"BV_NODE_SAMPLE_DATA": "false", "BV_OUTBOUND_ALLOWED_NETWORKS": "127.0.0.1/32",
-                                                                       "BV_MQTT_ENABLED": "true", **gateway_settings()})
+        self.node = Node(Path(self.enterContext(temporary_folder())), hosting("shop") | {
+            "BV_NODE_SAMPLE_DATA": "false", "BV_OUTBOUND_ALLOWED_NETWORKS": "127.0.0.1/32",
+            "BV_MQTT_ENABLED": "true", **gateway_settings()})
         self.addCleanup(self.node.close)
         self.node.start()
         self.shopper, self.staff = token("product:read", "mqtt:connect"), token("product:read", "catalogue:read", "mqtt:connect")

@@ -7,7 +7,7 @@ from pathlib import Path
 from typing import Any
 from urllib.parse import urlencode
 
-from bv_node import Node, binary, temporary_folder
+from bv_node import Node, binary, hosting, temporary_folder
 
 TIMEOUT_S = 200
 
@@ -17,7 +17,7 @@ class Merchant:
         folder = temporary_folder()
         test.addCleanup(folder.cleanup)
         self.folder = Path(folder.name)
-        self.node = Node(self.folder, {"BV_NODE_SAMPLE_DATA": "false", **settings}).start()
+        self.node = Node(self.folder, hosting("shop") | {"BV_NODE_SAMPLE_DATA": "false", **settings}).start()
         test.addCleanup(self.node.close)
 
     def start(self, *arguments: object) -> "subprocess.Popen[bytes]":

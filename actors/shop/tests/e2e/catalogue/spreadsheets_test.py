@@ -2,6 +2,7 @@
 
 The files in sheets/ were saved by LibreOffice Calc 7.4, set to German and to Japanese, from cells that hold numbers, dates and
 truth values in that locale's formats: de.csv in Windows-1252, ja.csv in Shift_JIS, ja-utf16.txt as UTF-16 with tabs."""
+# covers: actors/shop/cli/catalog_*.cpp
 import struct
 import unittest
 import zlib

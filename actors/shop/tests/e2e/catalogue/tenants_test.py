@@ -4,7 +4,7 @@ import json
 import unittest
 from pathlib import Path
 
-from bv_node import temporary_folder
+from bv_node import hosting, temporary_folder
 from checked import Checked
 
 HEADINGS = "sku,name,category,price\n"
@@ -17,7 +17,7 @@ class tenants_test(unittest.TestCase):
     @classmethod
     def setUpClass(cls) -> None:
         cls.folder = Path(cls.enterClassContext(temporary_folder()))
-        cls.node = Checked.at(cls.folder, {"BV_NODE_SAMPLE_DATA": "false"})
+        cls.node = Checked.at(cls.folder, hosting("shop") | {"BV_NODE_SAMPLE_DATA": "false"})
         cls.addClassCleanup(cls.node.close)
         cls.node.start()
         for tenant, sku in (("default", "MUG"), ("acme", "ANVIL")):

@@ -5,6 +5,8 @@
 
 #include "actors/wallet/tests/sagas/hand_run_market.hpp"
 
+namespace payments_sagas_tests {
+
 using namespace bv;
 
 TEST_CASE("payments domain: a node that hosts it has accounts, their statement, and somebody who brings the money") {
@@ -14,3 +16,5 @@ TEST_CASE("payments domain: a node that hosts it has accounts, their statement, 
   CHECK(std::ranges::count(queries, "Statement", [](const auto& one) { return one->contract().name(); }) == 1);
   CHECK(std::ranges::count(here.node->metrics().subscriptions, "money", &runtime::subscription_status::name) == 1);
 }
+
+}  // namespace payments_sagas_tests

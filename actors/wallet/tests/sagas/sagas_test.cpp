@@ -9,6 +9,8 @@
 #include "base/schema/sagas/saga.hpp"
 #include "sagas/engine/call.hpp"
 
+namespace payments_sagas_tests {
+
 using namespace bv;
 using namespace bv::payments;
 using namespace std::chrono_literals;
@@ -160,3 +162,5 @@ TEST_CASE("settlement: the merchant's takings go out, less the fee") {
   CHECK(here.balance_of(fees_account("USD")) == 25);
   CHECK(here.balance_of(outside_account("USD")) == -10'000 + 1'225);
 }
+
+}  // namespace payments_sagas_tests

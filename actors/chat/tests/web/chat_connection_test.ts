@@ -6,7 +6,7 @@ import { test } from "node:test";
 import { setTimeout as delay } from "node:timers/promises";
 import type { Page, WebSocketRoute } from "playwright-core";
 import { serve } from "../../../../tests/protocols/access/clients/node.mjs";
-import { eventually, hosting, type RunningNode, startShop } from "../../../../tests/web/harness/browser";
+import { eventually, type RunningNode, startShop } from "../../../../tests/web/harness/browser";
 import { chat, composer, createRoom, listed, nameUsers, post, queued, stored, texts, write } from "./chat_steps";
 import { button, cached, look, numbered, setHidden, shows, visitNamed } from "../../../../tests/web/harness/social_steps";
 
@@ -14,7 +14,7 @@ const listeners = await Promise.all([1, 2, 3].map(() => serve(undefined)));
 const seeds = listeners.map((listener) => `127.0.0.1:${(listener.address() as AddressInfo).port}`);
 await Promise.all(listeners.map((listener) => new Promise((closed) => listener.close(closed))));
 const [a, b, c] = (await Promise.all(["a", "b", "c"].map((name, index) => startShop("dev", {
-  BV_NODE_ID: name, ...hosting("chat"), BV_CLUSTER_LISTEN: seeds[index], BV_CLUSTER_SEEDS: seeds.join(), BV_CLUSTER_REPLICAS: "3", BV_CLUSTER_SHARDS: "6", BV_CLUSTER_INSECURE: "true",
+  BV_NODE_ID: name, BV_NODE_SAMPLE_DATA: "false", BV_CLUSTER_LISTEN: seeds[index], BV_CLUSTER_SEEDS: seeds.join(), BV_CLUSTER_REPLICAS: "3", BV_CLUSTER_SHARDS: "6", BV_CLUSTER_INSECURE: "true",
 })))) as [RunningNode, RunningNode, RunningNode];
 await nameUsers(a, "ada", "bob");
 

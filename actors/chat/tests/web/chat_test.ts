@@ -1,11 +1,11 @@
 // The chat page against a real node: rooms, messages and members.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { eventually, hosting, startShop, visit, visitAs } from "../../../../tests/web/harness/browser";
+import { eventually, startShop, visit, visitAs } from "../../../../tests/web/harness/browser";
 import { act, chat, composer, createRoom, listed, message, nameUsers, openRoom, post, queued, stored, texts, write } from "./chat_steps";
 import { button, cached, command, isFocused, link, look, markup, numbered, shows, tabTo, visitNamed } from "../../../../tests/web/harness/social_steps";
 
-const node = await startShop("dev", hosting("chat"));
+const node = await startShop("dev", { BV_NODE_SAMPLE_DATA: "false" });
 await nameUsers(node, "ada", "bob", "cy");
 const ada = await visitNamed(node, "ada", "/chat"), bob = await visitNamed(node, "bob", "/chat");
 
@@ -322,7 +322,7 @@ test("on a phone, the list and the room are separate screens", async () => {
 
 test("with logins: a new member gets the first message, a queue survives a reload, and a removed member reads nothing", async () => {
   await Promise.all([ada.context().close(), bob.context().close()]);
-  const secured = await startShop("jwt", hosting("chat"));
+  const secured = await startShop("jwt", { BV_NODE_SAMPLE_DATA: "false" });
   const stranger = await visit(secured, "/chat");
   await stranger.getByRole("heading", { name: "Log in to use the chat" }).waitFor();
   await look(stranger, "chat-login");

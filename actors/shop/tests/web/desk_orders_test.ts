@@ -5,9 +5,9 @@ import { test } from "node:test";
 import type { Order, OrderNotes, Shop } from "../../../../protocols/web/shared/client";
 import { beginningOf, dayMs, hourMs, weekBefore } from "../../web/desk/today/calendar";
 import { button, command, fill, goTo, look, markup, row, submit } from "../../../../tests/web/harness/desk_steps";
-import { api, eventually, hosting, startShop, visit } from "../../../../tests/web/harness/browser";
+import { api, eventually, startShop, visit } from "../../../../tests/web/harness/browser";
 
-const node = await startShop("dev", hosting("shop"));
+const node = await startShop("dev");
 const page = await visit(node, "/desk/terms"), dialog = page.getByRole("dialog");
 
 // It is noon in the shop, so that no midnight falls into the test.

@@ -3,11 +3,11 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test, type TestContext } from "node:test";
 import type { BrowserContextOptions, Page } from "playwright-core";
-import { api, eventually, hosting, judge, startShop, visit } from "../../../../tests/web/harness/browser";
+import { api, eventually, judge, startShop, visit } from "../../../../tests/web/harness/browser";
 import { stock } from "./showroom";
 import { addToCart, button, buyByKeyboard, cartOf, fillAddress, heading, holds, link, named, type Order, ordersOf, paidOrder, status } from "./shop_steps";
 
-const node = await startShop("dev", hosting("shop"));
+const node = await startShop("dev");
 await stock(node, "--shipping");
 
 async function open(t: TestContext, name: string, path: string, how: BrowserContextOptions = {}): Promise<Page> {

@@ -19,7 +19,7 @@ if has_shop and 'chat' in included_apps and 'feed' in included_apps
   test('e2e privacy_shared_test', python, args: files('e2e/privacy_shared_test.py'),
     suite: ['e2e', 'app/chat', 'app/feed', 'app/shop'], timeout: 180, kwargs: e2e_test)
 endif
-if has_all_apps
+if has_shop and 'chat' in included_apps and 'feed' in included_apps and 'devices' in included_apps
   test('e2e region_apps_test', python, args: files('e2e/region_apps_test.py'),
     suite: ['e2e', 'app/chat', 'app/feed', 'app/shop', 'app/wallet'], timeout: 600, kwargs: e2e_test)
 endif

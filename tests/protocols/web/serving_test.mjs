@@ -97,7 +97,7 @@ test("only the applications that are on have built-in pages, links and assets", 
 
     const start = startOf(await text("/console"));
     assert.deepEqual(start.applications.map(({ address }) => address), addresses);
-    assert.equal(start.paymentProvider, "");
+    assert.equal(start.paymentProvider, undefined);
 
     const manifest = JSON.parse(await text("/assets.json"));
     assert.deepEqual(Object.keys(manifest).filter((name) => name.endsWith(".html")).sort(), addresses.map((address) => `${address.slice(1)}/index.html`));

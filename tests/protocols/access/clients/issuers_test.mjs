@@ -77,6 +77,7 @@ test("a token is refused for each thing that is wrong with it", async () => {
     "an audience among words": await tokenBy(ec, { aud: "other shop" }),
     "the node's own tenant": await tokenBy(ec, { org: "default" }),
     "a person of the node's": await tokenBy(ec, { sub: "person-1" }),
+    "a device": await tokenBy(ec, { sub: "bv_device:lamp" }),
     "a person of another issuer": await tokenBy(ec, { sub: "corp:RS256" }),
     "bound to a key": await tokenBy(ec, { cnf: { jkt: "x" } }),
   };

@@ -19,10 +19,22 @@ ROOT = Path(__file__).resolve().parents[2]
 os.environ["BV_RPC_LISTEN"] = "127.0.0.1:0"
 # The groups that CI runs set this. A long sweep then runs a sample, and a slow group of tests/groups.toml runs all of it.
 IS_SHORT = bool(os.environ.get("BV_SHORT"))
+# Set when the program under test was built without some application.
+IS_BARE = bool(os.environ.get("BV_BARE"))
 START_TIMEOUT_S = 60
 STOP_TIMEOUT_S = 60
 REQUEST_TIMEOUT_S = 30
 WAIT_TIMEOUT_S = 30
+FIXTURE_LUA = ROOT / "tests/fixture/fixture.lua"
+
+
+def hosting(*apps):
+    """The settings of a node that hosts only these applications. The sample data belongs to the shop."""
+    return {"BV_NODE_APPS": ",".join(apps) or "none", **({} if "shop" in apps else {"BV_NODE_SAMPLE_DATA": "false"})}
+
+
+# The settings of a bare node with the fixture domain.
+FIXTURE = {**hosting(), "BV_LUA_FILES": str(FIXTURE_LUA)}
 
 
 def binary():
@@ -95,10 +107,13 @@ class Node:
         report = re.search(r"^.*(Sanitizer: |: runtime error: )(.*\n){0,60}", self.log, re.M)
         return "\n".join(line[:400] for line in report[0].splitlines()) if report else self.log[-3000:]
 
+    def hosts(self, app):
+        return app in self.settings.get("BV_NODE_APPS", app).split(",")
+
     def environment(self):
         settings = {"BV_NODE_DATA_DIR": self.folder / "data", "BV_HTTP_LISTEN": "127.0.0.1:0",
                     "BV_LOG_FORMAT": "json", "BV_NODE_SAMPLE_DATA": "true",
-                    "BV_PAYMENTS_APPROVE_PERCENT": 100,  # by default the mock provider declines one order in ten
+                    **({"BV_PAYMENTS_APPROVE_PERCENT": 100} if self.hosts("shop") or self.hosts("wallet") else {}),  # the default is 90
                     **({"BV_MQTT_LISTEN": "127.0.0.1:0"} if "BV_MQTT_ENABLED" in self.settings else {}),
                     **self.settings}
         kept = {name: value for name, value in os.environ.items()
@@ -294,6 +309,11 @@ def suspend(pid):
 def long_only(test):
     """Omits a test case from short runs."""
     return None if IS_SHORT else test
+
+
+def needs_apps(test):
+    """Omits a test case or class when the program lacks applications."""
+    return None if IS_BARE else test
 
 
 def temporary_folder():

@@ -14,7 +14,7 @@ from pathlib import Path
 from typing import Any
 
 import basp_bytes as basp
-from bv_node import ROOT, Node, temporary_folder
+from bv_node import IS_BARE, ROOT, Node, temporary_folder
 from ports import free_ports
 
 TIMEOUT_S = 120
@@ -27,10 +27,11 @@ def build_programs() -> None:
     PROGRAMS = Path(unittest.enterModuleContext(temporary_folder()))
     (PROGRAMS / "include/bitvelocity").mkdir(parents=True)
     shutil.copy(ROOT / "protocols/caf_gateway/caf_gateway.hpp", PROGRAMS / "include/bitvelocity")
-    example = Path(shutil.copy(ROOT / "protocols/caf_gateway/example/order.cpp", PROGRAMS))
+    example = Path(shutil.copy(ROOT / "docs/examples/clients/order.cpp", PROGRAMS))
     shutil.copy(ROOT / "tests/protocols/caf_gateway/caf_driver.cpp", PROGRAMS)
     [documented] = re.findall(r"^//   (g\+\+ .*)$", example.read_text(), re.M)
-    for command in (documented, "g++ -std=c++20 caf_driver.cpp -o driver -lcaf_core -lcaf_io -lcaf_openssl"):
+    driver = "g++ -std=c++20 caf_driver.cpp -o driver -lcaf_core -lcaf_io -lcaf_openssl"
+    for command in [driver] if IS_BARE else [documented, driver]:  # the example needs the shop
         subprocess.run([*command.split(), "-Iinclude", "-Wall", "-Wextra", "-Werror"], cwd=PROGRAMS, check=True, timeout=300)
 
 

@@ -1,6 +1,6 @@
 # covers: protocols/caf_gateway/acceptor.cpp
 # covers: protocols/caf_gateway/connection.cpp
-# covers: protocols/caf_gateway/example/order.cpp
+# covers: docs/examples/clients/order.cpp
 # covers: protocols/caf_gateway/gateway_broker.cpp
 # covers: protocols/caf_gateway/request_handler.cpp
 # covers: protocols/caf_gateway/server.cpp
@@ -19,7 +19,7 @@ from base64 import urlsafe_b64encode
 from pathlib import Path
 
 import basp_bytes as basp
-from bv_node import START_TIMEOUT_S, Node, binary, eventually, temporary_folder
+from bv_node import FIXTURE, START_TIMEOUT_S, Node, binary, eventually, hosting, needs_apps, temporary_folder
 import caf_clients
 from caf_clients import TIMEOUT_S, Client, RawClient, build_programs, gateway_settings, port_of
 from checked import Checked, bearer
@@ -65,18 +65,24 @@ class GatewayCase(unittest.TestCase):
         return Path(self.enterContext(temporary_folder()))
 
 
-class with_logins_test(GatewayCase):
+class LoginCase(GatewayCase):
     node: Checked
+    settings = FIXTURE | {"BV_ACCESS_ROLES": "customer cart:read cart:write"}
 
     @classmethod
     def setUpClass(cls) -> None:
-        cls.node = Checked.at(Path(cls.enterClassContext(temporary_folder())), gateway_settings() | {"BV_PAYMENTS_APPROVE_PERCENT": 100})
+        cls.node = Checked.at(Path(cls.enterClassContext(temporary_folder())), gateway_settings() | cls.settings)
         cls.addClassCleanup(cls.node.close)
         cls.node.start()
 
     def customer(self, name: str) -> tuple[Client, str]:
         client = self.connect()
         return client, "cart/" + client.values("login", self.node.key(name, "--role", "customer"))[0]
+
+
+@needs_apps
+class owned_entities_test(LoginCase):
+    settings = hosting("shop")
 
     def test_the_example_places_one_order_and_is_denied_another_users_cart(self) -> None:
         bob, bobs_cart = self.customer("bob")
@@ -91,6 +97,19 @@ class with_logins_test(GatewayCase):
         self.assertEqual(json.loads(second[1]), receipt | {"repeated": True})
         self.node.audited(wire="caf", outcome="not_yours")
 
+    def test_each_kind_of_request_is_authorized(self) -> None:
+        (carol, carols_cart), (dan, dans_cart) = self.customer("carol"), self.customer("dan")
+        own = dan.subscribe("cart", "")
+        carol.values("command", carols_cart, "addItem", MUG, "")
+        self.assertEqual(dan.error("command", carols_cart, "addItem", MUG, ""), "not_yours")
+        self.assertEqual(dan.error("subscribe", "", carols_cart), "not_yours")
+        self.assertEqual(dan.error("query", "ListSagas", "{}"), "scope_missing")
+        self.assertEqual(dan.error("login", self.node.key("carol", "--role", "customer")), "other_principal")
+        dan.values("command", dans_cart, "addItem", MUG, "")
+        self.assertEqual([event["partitionKey"] for batch in dan.batches(own, 1)[0] for event in batch], [dans_cart])
+
+
+class with_logins_test(LoginCase):
     def test_a_command_with_a_version_continues_the_callers_trace(self) -> None:
         (erin, cart), trace_id = self.customer("erin"), "4bf92f3577b34da6a3ce929d0e0e4736"
         subscription = erin.subscribe("cart", cart)
@@ -105,17 +124,6 @@ class with_logins_test(GatewayCase):
         self.assertEqual(client.error("login", "", "boss", ""), "login_required")
         self.assertEqual(client.error("login", "wrong"), "bad_token")
         self.assertEqual(client.error("subscribe", "", ""), "login_required")
-
-    def test_each_kind_of_request_is_authorized(self) -> None:
-        (carol, carols_cart), (dan, dans_cart) = self.customer("carol"), self.customer("dan")
-        own = dan.subscribe("cart", "")
-        carol.values("command", carols_cart, "addItem", MUG, "")
-        self.assertEqual(dan.error("command", carols_cart, "addItem", MUG, ""), "not_yours")
-        self.assertEqual(dan.error("subscribe", "", carols_cart), "not_yours")
-        self.assertEqual(dan.error("query", "ListSagas", "{}"), "scope_missing")
-        self.assertEqual(dan.error("login", self.node.key("carol", "--role", "customer")), "other_principal")
-        dan.values("command", dans_cart, "addItem", MUG, "")
-        self.assertEqual([event["partitionKey"] for batch in dan.batches(own, 1)[0] for event in batch], [dans_cart])
 
     def test_a_key_stays_in_its_tenant(self) -> None:
         client, key = self.connect(), self.node.key("boss", "--role", "admin", "--tenant", "acme")
@@ -139,7 +147,7 @@ class with_logins_test(GatewayCase):
 class dev_mode_test(GatewayCase):
     @classmethod
     def setUpClass(cls) -> None:
-        cls.node = Node(Path(cls.enterClassContext(temporary_folder())), gateway_settings())
+        cls.node = Node(Path(cls.enterClassContext(temporary_folder())), FIXTURE | gateway_settings())
         cls.addClassCleanup(cls.node.close)
         cls.node.start()
 
@@ -190,11 +198,11 @@ class dev_mode_test(GatewayCase):
     def test_a_new_token_keeps_a_subscription_unless_it_has_fewer_scopes(self) -> None:
         client = self.log_in(dev_token("di", "cart:read"))
         subscription = client.subscribe("cart", "")
-        client.values("login", dev_token("di", "cart:read cart:manage"))
+        client.values("login", dev_token("di", "cart:read cart:write"))
         client.values("command", "cart/di", "addItem", MUG, "")
         client.batches(subscription, 1)
         client.values("command", "cart/di", "addItem", MUG, "")
-        client.values("login", dev_token("di", "cart:manage"))
+        client.values("login", dev_token("di", "cart:write"))
         self.assertEqual(client.error("next", subscription), "scopes_changed")
 
     def test_bad_input_closes_only_its_own_connection(self) -> None:
@@ -278,7 +286,7 @@ class dev_mode_test(GatewayCase):
 
 class own_node_test(GatewayCase):
     def test_a_shutdown_answers_the_requests_in_flight_and_then_sends_a_down_message(self) -> None:
-        self.node = Node(self.folder(), gateway_settings() | {"BV_NODE_SAMPLE_DATA": "false"})
+        self.node = Node(self.folder(), gateway_settings() | FIXTURE)
         self.addCleanup(self.node.close)
         self.node.start()
         client = self.log_in("")
@@ -295,7 +303,7 @@ class own_node_test(GatewayCase):
         self.addCleanup(handler.close)
         self.addCleanup(released.set)
         self.node = Node(folder / "node", gateway_settings() | {
-            "BV_NODE_SAMPLE_DATA": "false", "BV_REMOTE_AGGREGATES": f"{SHOW_CONTRACT} {handler.address}",
+            **hosting(), "BV_REMOTE_AGGREGATES": f"{SHOW_CONTRACT} {handler.address}",
             "BV_REMOTE_TIMEOUT_MS": 60_000, "BV_RUNTIME_DEFAULT_DEADLINE_MS": 120_000})
         self.addCleanup(self.node.close)
         self.node.start()
@@ -309,7 +317,7 @@ class own_node_test(GatewayCase):
         self.assertEqual(basp.error_code(client.request("read", "show/s0")), "")
 
     def test_without_a_majority_every_command_gets_an_error(self) -> None:
-        cluster = Cluster(self.folder(), shards=1)
+        cluster = Cluster(self.folder(), shards=1, settings=FIXTURE)
         self.addCleanup(cluster.close)
         self.node = cluster.nodes["a"]
         self.node.settings |= gateway_settings()
@@ -326,7 +334,7 @@ class own_node_test(GatewayCase):
         eventually("the same connection is served again", lambda: basp.error_code(client.request("read", "cart/none")) == "not_found")
 
     def test_plaintext_beyond_loopback_is_refused(self) -> None:
-        node = Node(self.folder(), {"BV_CAF_ENABLED": "true", "BV_CAF_LISTEN": "0.0.0.0:0", "BV_AUTH_TRUST_NETWORK": "true"})
+        node = Node(self.folder(), hosting() | {"BV_CAF_ENABLED": "true", "BV_CAF_LISTEN": "0.0.0.0:0", "BV_AUTH_TRUST_NETWORK": "true"})
         node.spawn()
         self.addCleanup(node.process.kill)
         self.assertEqual(node.process.wait(START_TIMEOUT_S), 2)
@@ -342,7 +350,7 @@ class own_node_test(GatewayCase):
                                 "--role", "node" if name == "node" else "client"], check=True, capture_output=True)
         ours, other = folder / "ca", folder / "other"
         self.node = node = Checked.at(folder / "node", gateway_settings() | settings | {
-            "BV_NODE_SAMPLE_DATA": "false", "BV_TLS_CERTIFICATE": ours / "node.crt", "BV_TLS_KEY": ours / "node.key",
+            **hosting(), "BV_TLS_CERTIFICATE": ours / "node.crt", "BV_TLS_KEY": ours / "node.key",
             "BV_TLS_CLIENT_AUTHORITY": ours / "ca.crt", "BV_ACCESS_CERTIFICATES": "billing role=staff", "BV_ACCESS_URL": "https://127.0.0.1"})
         self.addCleanup(node.close)
         node.spawn()

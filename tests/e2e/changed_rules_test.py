@@ -6,7 +6,7 @@ from datetime import datetime, timezone
 from pathlib import Path
 
 from backup_test import said
-from bv_node import Node, eventually, temporary_folder
+from bv_node import Node, eventually, hosting, temporary_folder
 from cluster import Cluster
 
 RULES = """
@@ -48,7 +48,7 @@ def rings(node, tally):
 class changed_rules_test(unittest.TestCase):
     def setUp(self):
         self.folder = Path(self.enterContext(temporary_folder()))
-        self.settings = {"BV_LUA_FILES": self.folder / "tally.lua", "BV_NODE_SAMPLE_DATA": "false"}
+        self.settings = {"BV_LUA_FILES": self.folder / "tally.lua", **hosting()}
         self.node = Node(self.folder / "node", self.settings)
         self.addCleanup(self.node.close)
 

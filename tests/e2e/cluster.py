@@ -8,6 +8,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 from bv_node import Node, Unreachable, binary, eventually, pause
+from carts import add_item
 from ports import free_ports
 
 NAMES = ("a", "b", "c")
@@ -18,9 +19,9 @@ def admin(*arguments):
 
 
 class Cluster:
-    def __init__(self, folder, shards=8, names=NAMES, program=None, replicas=None, between_seeds=","):
+    def __init__(self, folder, shards=8, names=NAMES, program=None, replicas=None, between_seeds=",", settings=None):
         self.folder, self.shards, self.replicas = Path(folder), shards, replicas or len(names)
-        self.program = program
+        self.program, self.settings = program, settings or {}
         admin("ca", "init", "--folder", self.folder / "ca")
         ports = dict(zip(names, free_ports(len(names))))
         self.seeds = between_seeds.join(f"127.0.0.1:{port}" for port in ports.values())
@@ -33,7 +34,7 @@ class Cluster:
             "BV_CLUSTER_SHARDS": self.shards, "BV_CLUSTER_REPLICAS": self.replicas,
             "BV_CLUSTER_CERTIFICATE": self.folder / "certs" / f"{name}.crt",
             "BV_CLUSTER_KEY": self.folder / "certs" / f"{name}.key", "BV_CLUSTER_AUTHORITY": self.folder / "ca" / "ca.crt",
-            "BV_NODE_SAMPLE_DATA": "true" if sample_data else "false"}, program=self.program)
+            "BV_NODE_SAMPLE_DATA": "true" if sample_data else "false", **self.settings}, program=self.program)
 
     def newcomer(self, name):
         """One that is no seed; it is not among the nodes yet."""
@@ -44,6 +45,8 @@ class Cluster:
             node.spawn()
         for node in self.nodes.values():
             node.wait_until_ready()
+        if not self.nodes["a"].hosts("shop"):
+            return self
         self.nodes["a"].wait_for_sample_data()
         # Whoever leads a cart's shard looks into its own catalogue.
         products = "/api/catalog/products?limit=100"
@@ -114,8 +117,7 @@ class Shoppers:
             node = nodes[turn % len(nodes)]
             turn += 1
             try:
-                answer = node.request("POST", "/api/cart/items", {"sku": sku, "quantity": 1}, told.name, f"{told.name}-{item}",
-                                      timeout_s=5)
+                answer = add_item(node, told.name, f"{told.name}-{item}", sku, timeout_s=5)
             except Unreachable:
                 self.count(told, "unreachable")
                 pause(0.02)

@@ -4,7 +4,8 @@ import subprocess
 import time
 import unittest
 
-from bv_node import IS_SHORT, binary, eventually, pause, temporary_folder
+from bv_node import FIXTURE, IS_SHORT, binary, eventually, pause, temporary_folder
+from carts import add_item, get_cart
 from cluster import NAMES, Cluster, Shoppers, at_rest
 
 ROUNDS = 2 if IS_SHORT else 6
@@ -14,7 +15,7 @@ class ClusterCase(unittest.TestCase):
     def setUp(self):
         folder = temporary_folder()
         self.addCleanup(folder.cleanup)
-        self.cluster = Cluster(folder.name)
+        self.cluster = Cluster(folder.name, settings=FIXTURE)
         self.addCleanup(self.cluster.close)
         self.cluster.start()
         self.nodes = self.cluster.nodes
@@ -30,11 +31,11 @@ class ClusterCase(unittest.TestCase):
 class cluster_test(ClusterCase):
     def test_any_node_takes_any_command_and_all_know_the_same(self):
         for number, node in enumerate(self.nodes.values()):
-            put = node.request("POST", "/api/cart/items", {"sku": "MUG-1", "quantity": 1}, "ada", f"k{number}")
+            put = add_item(node, "ada", f"k{number}")
             self.assertTrue(put.ok, put.body)
         for node in self.nodes.values():
-            self.assertEqual(node.request("GET", "/api/cart", user="ada").json["lines"][0]["quantity"], 3)
-        again = self.nodes["c"].request("POST", "/api/cart/items", {"sku": "MUG-1", "quantity": 1}, "ada", "k0")
+            self.assertEqual(get_cart(node, "ada").json["lines"][0]["quantity"], 3)
+        again = add_item(self.nodes["c"], "ada", "k0")
         self.assertEqual(again.json["version"], 1)
         eventually("each node leads some shards", lambda: set(self.cluster.leaders("b")) == set(NAMES))
 
@@ -51,11 +52,11 @@ class cluster_test(ClusterCase):
         self.finish(shoppers)
 
     def test_a_minority_says_503_quickly_and_serves_again_when_it_is_none(self):
-        put = lambda key: self.nodes["c"].request("POST", "/api/cart/items", {"sku": "MUG-1", "quantity": 1}, "ada", key)
+        put = lambda key: add_item(self.nodes["c"], "ada", key)
         self.assertTrue(put("k1").ok)
-        stale = lambda node: self.nodes[node].request("GET", "/api/cart?consistency=stale", user="ada")
+        stale = lambda node: get_cart(self.nodes[node], "ada", "?consistency=stale")
         # What a majority has is committed; this one may hear of it a moment later.
-        eventually("the last one knows of it", lambda: stale("c").headers["etag"] == '"1"')
+        eventually("the last one knows of it", lambda: stale("c").headers.get("etag") == '"1"')
         self.nodes["a"].kill()
         self.nodes["b"].kill()
         eventually("the last one knows that it is alone", lambda: set(self.cluster.leaders("c")) == {""})
@@ -69,20 +70,20 @@ class cluster_test(ClusterCase):
         self.assertEqual(refused.json["code"], "no_leader")
         self.assertIn("retry-after", refused.headers)
         self.assertLess(time.monotonic() - began, 3)
-        self.assertEqual(self.nodes["c"].request("GET", "/api/cart", user="ada").status, 503)
+        self.assertEqual(get_cart(self.nodes["c"], "ada").status, 503)
         began = time.monotonic()
         old = stale("c")
         self.assertLess(time.monotonic() - began, 1)
         self.assertEqual((old.status, old.headers["etag"]), (200, '"1"'), old.body)
         self.assertEqual(old.json["lines"][0]["quantity"], 1)
         self.assertEqual(old.headers["bv-consistency"], "stale;leader=?0;behind=0")
-        self.assertEqual(self.nodes["c"].request("GET", "/api/cart?consistency=none", user="ada").status, 400)
+        self.assertEqual(get_cart(self.nodes["c"], "ada", "?consistency=none").status, 400)
         self.cluster.revive("a")
         eventually("two of three serve", lambda: put("k2").ok)
         for name in ("a", "c"):
             eventually(f"{name} has what was put in meanwhile",
                        lambda: [line["quantity"] for line in stale(name).json["lines"]] == [2])
-        self.assertEqual(self.nodes["a"].request("GET", "/api/cart", user="ada").json["lines"][0]["quantity"], 2)
+        self.assertEqual(get_cart(self.nodes["a"], "ada").json["lines"][0]["quantity"], 2)
         self.cluster.revive("b")
         _, complaint = operator.communicate(timeout=60)
         self.assertEqual(operator.returncode, 0, complaint)

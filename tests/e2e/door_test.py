@@ -6,7 +6,7 @@ import unittest
 from pathlib import Path
 from urllib.parse import quote, unquote
 
-from bv_node import Node, binary, eventually, temporary_folder
+from bv_node import FIXTURE, Node, binary, eventually, needs_apps, temporary_folder
 from wires import as_lua, elements_of, told_by_rpc
 
 TIMEOUT_S = 120
@@ -18,12 +18,14 @@ def usd(minor):
     return {"minor": minor, "currency": "USD"}
 
 
-class door_test(unittest.TestCase):
+class DoorCase(unittest.TestCase):
+    settings = FIXTURE
+
     @classmethod
     def setUpClass(cls):
         folder = temporary_folder()
         cls.addClassCleanup(folder.cleanup)
-        cls.node = Node(folder.name, {"BV_PAYMENTS_APPROVE_PERCENT": 100, "BV_NODE_SAMPLE_DATA": "true"})
+        cls.node = Node(folder.name, dict(cls.settings))
         cls.node.start()
         cls.addClassCleanup(cls.node.close)
         cls.socket = Path(folder.name) / "data" / "rpc.sock"
@@ -31,37 +33,13 @@ class door_test(unittest.TestCase):
     def bv(self, *arguments, text=None):
         return subprocess.run([binary(), *map(str, arguments)], input=text, capture_output=True, text=True, timeout=TIMEOUT_S)
 
-    def fill_wallet(self, user, minor):
-        self.assertEqual(self.node.request("POST", "/api/wallets", {"currency": "USD"}, user).status, 201)
-        eventually("the wallet is known", lambda: self.node.request("POST", "/api/top-ups", {"amount": usd(minor)}, user, key=f"fill-{minor}").ok)
-        eventually("the money is there", lambda: self.account(user)["balance"] >= minor)
-
-    def account(self, user):
-        return self.node.request("GET", f"/api/accounts/{quote(user, safe='')}", user=user).json
-
-    def wallet_limits(self):
-        return (self.node.request("GET", "/api/limits/wallet").json or {}).get("rules")
-
-    def verify_books(self):
-        done = self.bv("ledger", "verify", "--connect", self.socket)
-        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
-
-    # --- Who may send a command --------------------------------------------------------------------------------
-
     def guarded(self, user):
         """Every command that is not for everybody, after it was sent by RPC."""
         wishes = [{**one, "id": user} for one in elements_of(self.node) if one.get("guarded")]
         return [{**one, "told": told} for one, told in zip(wishes, told_by_rpc(self.node, wishes, user=user))]
 
-    def test_nobody_sends_what_is_kept_for_others_on_any_wire(self):
-        user = "eve"
-        self.fill_wallet(user, 5_00)
-        before = self.account(user), self.wallet_limits()
-        commands = self.guarded(user)
+    def assert_refused_on_every_wire(self, commands, user):
         offered = [one for one in commands if not one["internal"]]
-        self.assertLessEqual({("account", "establish"), ("limits", "set"), ("limits", "reset"), ("saga", "receive")}, {(one["type"], one["command"]) for one in offered})
-        self.assertIn(("account", "receive"), {(one["type"], one["command"]) for one in commands})
-
         for one in commands:
             expected = (404, "unknown_command") if one["internal"] else (403, "forbidden")
             entity = f"{one['type']}/{user}"
@@ -93,6 +71,44 @@ class door_test(unittest.TestCase):
             self.assertEqual(told.returncode, 1, told.stdout + told.stderr)
             self.assertIn("forbidden", told.stderr)
 
+
+class runtime_commands_test(DoorCase):
+    def test_internal_and_operator_commands_are_refused_on_every_wire(self):
+        commands = self.guarded("eve")
+        self.assertLessEqual({("order", "place"), ("saga", "receive")}, {(one["type"], one["command"]) for one in commands})
+        self.assert_refused_on_every_wire(commands, "eve")
+
+
+@needs_apps
+class door_test(DoorCase):
+    settings = {}
+
+    def fill_wallet(self, user, minor):
+        self.assertEqual(self.node.request("POST", "/api/wallets", {"currency": "USD"}, user).status, 201)
+        eventually("the wallet is known", lambda: self.node.request("POST", "/api/top-ups", {"amount": usd(minor)}, user, key=f"fill-{minor}").ok)
+        eventually("the money is there", lambda: self.account(user)["balance"] >= minor)
+
+    def account(self, user):
+        return self.node.request("GET", f"/api/accounts/{quote(user, safe='')}", user=user).json
+
+    def wallet_limits(self):
+        return (self.node.request("GET", "/api/limits/wallet").json or {}).get("rules")
+
+    def verify_books(self):
+        done = self.bv("ledger", "verify", "--connect", self.socket)
+        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+
+    # --- Who may send a command --------------------------------------------------------------------------------
+
+    def test_nobody_sends_what_is_kept_for_others_on_any_wire(self):
+        user = "eve"
+        self.fill_wallet(user, 5_00)
+        before = self.account(user), self.wallet_limits()
+        commands = self.guarded(user)
+        offered = [one for one in commands if not one["internal"]]
+        self.assertLessEqual({("account", "establish"), ("limits", "set"), ("limits", "reset"), ("saga", "receive")}, {(one["type"], one["command"]) for one in offered})
+        self.assertIn(("account", "receive"), {(one["type"], one["command"]) for one in commands})
+        self.assert_refused_on_every_wire(commands, user)
         self.assertEqual(before, (self.account(user), self.wallet_limits()))
         self.verify_books()
 

@@ -6,7 +6,8 @@ import threading
 import time
 import unittest
 
-from bv_node import Node, Unreachable, binary, eventually, pause, suspend, temporary_folder
+from bv_node import FIXTURE, Node, Unreachable, binary, eventually, pause, suspend, temporary_folder
+from carts import add_item, get_cart
 from cluster import Cluster
 from ports import free_ports
 
@@ -62,7 +63,7 @@ class health_test(unittest.TestCase):
 
     def cluster(self):
         """Four nodes of which three vote on a shard: each follows some shards without a vote."""
-        made = Cluster(self.folder, shards=self.SHARDS, names=("a", "b", "c", "d"), replicas=3)
+        made = Cluster(self.folder, shards=self.SHARDS, names=("a", "b", "c", "d"), replicas=3, settings=FIXTURE)
         self.addCleanup(made.close)
         for node in made.nodes.values():
             node.settings["EARLY_TSAN_SYMBOLS"] = "1"  # tools/sanitizers/early_symbols.cpp
@@ -80,17 +81,18 @@ class health_test(unittest.TestCase):
         for number in range(3 * self.SHARDS):
             self.assertTrue(self.is_refused_at_once(node, f"s{number}"))
         self.assertEqual(node.request("GET", "/api/catalog/products").json["code"], "no_leader")
-        seen = node.request("GET", "/api/inventory/MUG-1?consistency=stale")
+        seen = get_cart(node, "ann", "?consistency=stale")
         self.assertIn("leader=?0", seen.headers["bv-consistency"])
 
     def is_refused_at_once(self, node, user):
         began = time.monotonic()
-        answer = node.request("POST", "/api/cart/items", {"sku": "MUG-1", "quantity": 1}, user, user)
+        answer = add_item(node, user, user)
         self.assertIn("retry-after", answer.headers)
         return (answer.status, answer.json["code"]) == (503, "no_leader") and time.monotonic() - began < 0.5
 
     def test_a_node_that_hears_too_few_others_says_so_until_they_are_back(self):
         nodes = self.cluster().nodes
+        eventually("d has a cart", lambda: add_item(nodes["d"], "ann", "first").ok and get_cart(nodes["d"], "ann", "?consistency=stale").ok)
         watch = self.watch(nodes)
         d, others = nodes["d"], [nodes[name] for name in "abc"]
         for stop, go_on in ((signal.SIGSTOP, signal.SIGCONT), (signal.SIGKILL, None)):
@@ -128,7 +130,7 @@ class health_test(unittest.TestCase):
         self.assertEqual(b.process.wait(60), REMOVED)
 
     def test_a_node_that_waits_for_its_cluster_lives_and_tells_for_whom(self):
-        made = Cluster(self.folder, shards=self.SHARDS)
+        made = Cluster(self.folder, shards=self.SHARDS, settings=FIXTURE)
         self.addCleanup(made.close)
         a = made.nodes["a"]
         port = free_ports(1)[0]
@@ -154,7 +156,7 @@ class health_test(unittest.TestCase):
         self.assertEqual(d.stop(), 0)
 
     def test_a_load_balancer_has_time_to_see_a_stop(self):
-        node = Node(f"{self.folder}/alone", {"BV_NODE_STOP_DELAY_MS": "2000"}).start()
+        node = Node(f"{self.folder}/alone", FIXTURE | {"BV_NODE_STOP_DELAY_MS": "2000"}).start()
         self.addCleanup(node.close)
         node.process.send_signal(signal.SIGTERM)
         told = time.monotonic()
@@ -162,7 +164,7 @@ class health_test(unittest.TestCase):
         for number in itertools.count():
             if time.monotonic() > told + 1.5:
                 break
-            self.assertTrue(node.request("POST", "/api/cart/items", {"sku": "MUG-1", "quantity": 1}, f"late-{number}").ok)
+            self.assertTrue(add_item(node, f"late-{number}").ok)
             self.assertEqual(health(node), "stopping")
             pause(0.1)
         self.assertEqual(node.process.wait(30), 0)

@@ -7,7 +7,7 @@ import socket
 import unittest
 from pathlib import Path
 
-from bv_node import Node, temporary_folder
+from bv_node import FIXTURE, Node, temporary_folder
 from web_socket import WebSocket
 
 LISTENERS = int(os.environ.get("BV_LISTENERS", "300"))
@@ -70,7 +70,7 @@ class listeners_test(unittest.TestCase):
     def kill_under(self, kind: type[Listener] | type[SocketListener]) -> None:
         files_max = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
         resource.setrlimit(resource.RLIMIT_NOFILE, (files_max, files_max))
-        node = Node(Path(self.enterContext(temporary_folder())), {"BV_NODE_SAMPLE_DATA": "false", "BV_HTTP_STREAMS_MAX": LISTENERS,
+        node = Node(Path(self.enterContext(temporary_folder())), {**FIXTURE, "BV_HTTP_STREAMS_MAX": LISTENERS,
                                                                   "BV_HTTP_CONNECTIONS_MAX": LISTENERS + 100, "BV_WEBSOCKET_HEARTBEAT_MS": 600_000})
         self.addCleanup(node.close)
         made: list[str] = []

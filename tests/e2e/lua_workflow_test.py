@@ -6,7 +6,7 @@ import unittest
 from pathlib import Path
 from typing import Any
 
-from bv_node import ROOT, Node, binary, eventually, temporary_folder
+from bv_node import ROOT, Node, binary, eventually, hosting, temporary_folder
 from mock_service import MockService, Response
 
 TIMEOUT_S = 120
@@ -62,7 +62,7 @@ class lua_workflow_test(unittest.TestCase):
         script = self.folder / "rental.lua"
         script.write_text(RENTAL)
         (self.folder / "node.toml").write_text(f'[lua]\nfiles = ["rental.lua"]\n[services.locks]\nurl = "{locks.url}"\n')
-        node = Node(self.folder, {"BV_NODE_SAMPLE_DATA": "false", "BV_AUTH_OPERATORS": "boss,dev"}, config=self.folder / "node.toml")
+        node = Node(self.folder, {**hosting(), "BV_AUTH_OPERATORS": "boss,dev"}, config=self.folder / "node.toml")
         self.addCleanup(node.close)
         node.start()
 

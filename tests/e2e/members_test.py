@@ -4,7 +4,7 @@ import shutil
 import subprocess
 import unittest
 
-from bv_node import Node, binary, eventually, temporary_folder
+from bv_node import FIXTURE, Node, binary, eventually, temporary_folder
 from cluster import Cluster, Shoppers, at_rest
 from ports import free_ports
 
@@ -13,7 +13,7 @@ class members_test(unittest.TestCase):
     def setUp(self):
         folder = temporary_folder()
         self.addCleanup(folder.cleanup)
-        self.cluster = Cluster(folder.name, shards=4, between_seeds=", ")  # as people write lists
+        self.cluster = Cluster(folder.name, shards=4, settings=FIXTURE, between_seeds=", ")  # as people write lists
         self.addCleanup(self.cluster.close)
         self.cluster.start()
         self.nodes = self.cluster.nodes

@@ -6,7 +6,8 @@ import time
 import unittest
 from pathlib import Path
 
-from bv_node import ROOT, Node, eventually, temporary_folder
+from bv_node import FIXTURE, ROOT, Node, eventually, needs_apps, temporary_folder
+from carts import add_item
 from cluster import Cluster
 from span_collector import SpanCollector
 
@@ -33,11 +34,12 @@ class metrics_test(unittest.TestCase):
         self.addCleanup(node.close)
         return node.start()
 
+    @needs_apps
     def test_every_metric_is_in_the_guide(self):
         collector = SpanCollector()
         self.addCleanup(collector.close)
         node = self.node(BV_TRACING_OTLP_ENDPOINT=collector.url)
-        self.assertTrue(node.request("POST", "/api/cart/items", {"sku": "MUG-1", "quantity": 1}, "ann", "ann-1").ok)
+        self.assertTrue(add_item(node, "ann", "ann-1").ok)
         eventually("all has been looked at", lambda: "bv_disk_free_bytes" in text_of(node))
         answer = node.request("GET", "/metrics")
         self.assertTrue(answer.headers["content-type"].startswith("text/plain"))
@@ -69,7 +71,8 @@ class metrics_test(unittest.TestCase):
         certificate, key = self.folder / "node.crt", self.folder / "node.key"
         subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-subj", "/CN=node-1", "-days", "3",
                         "-keyout", key, "-out", certificate], check=True, capture_output=True, timeout=60)
-        node = self.node(BV_RPC_CERTIFICATE=certificate, BV_RPC_KEY=key, BV_CLUSTER_SHARDS=4)
+        node = self.node(**FIXTURE, BV_RPC_CERTIFICATE=certificate, BV_RPC_KEY=key, BV_CLUSTER_SHARDS=4)
+        self.assertTrue(add_item(node, "ann").ok)
         oldest = "bv_oldest_event_timestamp_seconds"
         seen = eventually("the first event has been seen", lambda: oldest in (now := metrics_of(node)) and now)
         self.assertAlmostEqual(seen['bv_certificate_end_timestamp_seconds{certificate="rpc"}'], before + 3 * 86400, delta=60)
@@ -81,7 +84,7 @@ class metrics_test(unittest.TestCase):
         self.assertGreater(seen["process_max_fds"], seen["process_open_fds"])
 
     def test_a_cluster_tells_who_leads_who_is_reached_and_who_is_behind(self):
-        cluster = Cluster(self.folder, shards=4)
+        cluster = Cluster(self.folder, shards=4, settings=FIXTURE)
         self.addCleanup(cluster.close)
         cluster.start()
         a, b = cluster.nodes["a"], cluster.nodes["b"]
@@ -92,7 +95,7 @@ class metrics_test(unittest.TestCase):
         eventually("a and b lead all", lambda: both("bv_shards_led") == 4 and both("bv_shards_without_leader") == 0)
         eventually("a does not reach c", lambda: metrics_of(a)['bv_member_reached{member="c"}'] == 0)
         for number in range(8):
-            self.assertTrue(a.request("POST", "/api/cart/items", {"sku": "MUG-1", "quantity": 1}, f"kim{number}", f"kim-{number}").ok)
+            self.assertTrue(add_item(a, f"kim{number}", f"kim-{number}").ok)
         eventually("c is behind", lambda: both('bv_follower_lag_batches{member="c"}') >= 8)
         b.kill()
         eventually("a can't lead alone", lambda: metrics_of(a)["bv_shards_without_leader"] == 4)

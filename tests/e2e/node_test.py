@@ -10,7 +10,8 @@ import threading
 import unittest
 from pathlib import Path
 
-from bv_node import ROOT, Node, Unreachable, binary, eventually, temporary_folder
+from bv_node import FIXTURE, ROOT, Node, Unreachable, binary, eventually, hosting, needs_apps, temporary_folder
+from carts import add_item, cart_path, get_cart
 
 CONFIG_ERROR, FAILURE = 2, 1
 
@@ -27,12 +28,12 @@ class node_test(unittest.TestCase):
         self.folder = Path(folder.name)
 
     def node(self, **settings):
-        node = Node(self.folder, settings)
+        node = Node(self.folder, FIXTURE | settings)
         self.addCleanup(node.close)
         return node
 
     def put(self, connection, user, number, quantity=1):
-        return connection.request("POST", "/api/cart/items", {"sku": "MUG-1", "quantity": quantity}, user, f"{user}-{number}")
+        return add_item(connection, user, f"{user}-{number}", quantity=quantity)
 
     # --- Command line and config -------------------------------------------------------------------------------
 
@@ -63,6 +64,7 @@ class node_test(unittest.TestCase):
         self.assertIn("bv admin: there is no `status`", done.stderr)
         self.assertIn("nodes, shards", done.stderr)
 
+    @needs_apps
     def test_the_example_config_is_valid(self):
         done = run_bv("node", "--config", str(ROOT / "deploy/examples/single.toml"), "--check")
         self.assertEqual(done.returncode, 0, done.stderr)
@@ -94,12 +96,14 @@ class node_test(unittest.TestCase):
         opened.replace(secret)
         self.assertEqual(run_bv("node", "--config", str(path), "--check").returncode, 0)
 
+    @needs_apps
     def test_limits_of_the_config_are_the_rules_of_the_shop(self):
         self.assertIn("carriage return", run_bv("node", "--check", BV_LOG_LEVEL="info\r").stderr)
-        node = self.node(BV_SHOP_ITEM_QUANTITY_MAX=3)
+        node = Node(self.folder, hosting("shop") | {"BV_SHOP_ITEM_QUANTITY_MAX": 3})
+        self.addCleanup(node.close)
         node.start()
         eventually("the sample data is there", lambda: node.request("POST", "/api/cart/items", {"sku": "MUG-1", "quantity": 3}, "alice").ok)
-        refused = node.request("POST", "/api/cart/items", {"sku": "MUG-1", "quantity": 1}, "alice")
+        refused = add_item(node, "alice")
         self.assertIn("at most 3", refused.body.decode())
 
     def test_a_missing_config_file_ends_with_2(self):
@@ -110,7 +114,7 @@ class node_test(unittest.TestCase):
     def test_a_folder_of_another_shard_count_is_refused(self):
         node = self.node(BV_CLUSTER_SHARDS=4).start()
         self.assertEqual(node.stop(), 0)
-        again = run_bv("node", BV_NODE_DATA_DIR=str(self.folder / "data"), BV_HTTP_LISTEN="127.0.0.1:0",
+        again = run_bv("node", **FIXTURE, BV_NODE_DATA_DIR=str(self.folder / "data"), BV_HTTP_LISTEN="127.0.0.1:0",
                        BV_CLUSTER_SHARDS="5")
         self.assertEqual(again.returncode, FAILURE)
         self.assertIn("shards_changed", again.stderr)
@@ -119,14 +123,14 @@ class node_test(unittest.TestCase):
 
     def test_a_second_node_on_the_folder_fails_clearly_and_the_first_goes_on(self):
         node = self.node().start()
-        second = run_bv("node", BV_NODE_DATA_DIR=str(self.folder / "data"), BV_HTTP_LISTEN="127.0.0.1:0")
+        second = run_bv("node", **FIXTURE, BV_NODE_DATA_DIR=str(self.folder / "data"), BV_HTTP_LISTEN="127.0.0.1:0")
         self.assertEqual(second.returncode, FAILURE)
         self.assertIn("data_dir_locked", second.stderr)
         self.assertEqual(node.request("GET", "/healthz").status, 200)
 
     def test_a_taken_port_fails_clearly(self):
         node = self.node().start()
-        second = run_bv("node", BV_NODE_DATA_DIR=str(self.folder / "other"), BV_HTTP_LISTEN=f"127.0.0.1:{node.port}")
+        second = run_bv("node", **FIXTURE, BV_NODE_DATA_DIR=str(self.folder / "other"), BV_HTTP_LISTEN=f"127.0.0.1:{node.port}")
         self.assertEqual(second.returncode, FAILURE)
         self.assertIn(str(node.port), second.stderr)
 
@@ -136,7 +140,7 @@ class node_test(unittest.TestCase):
             self.assertTrue(self.put(node, f"kim{number}", 1, 2).ok)
             self.assertEqual(node.stop(stop), 0)
             node.start()
-            lines = node.request("GET", "/api/cart", user=f"kim{number}").json["lines"]
+            lines = get_cart(node, f"kim{number}").json["lines"]
             self.assertEqual([(line["sku"], line["quantity"]) for line in lines], [("MUG-1", 2)])
             self.assertEqual(node.stop(), 0)
 
@@ -148,11 +152,11 @@ class node_test(unittest.TestCase):
         def write(user):
             with node.connect() as connection, contextlib.suppress(Unreachable):
                 for number in range(10_000):
-                    key, quantity = f"{user}-{number}", {"quantity": number % 10 + 1}
+                    key, quantity = f"{user}-{number}", {"sku": "MUG-1", "quantity": number % 10 + 1}
                     if number == 0:
                         answer = self.put(connection, user, number)
                     else:
-                        answer = connection.request("PUT", "/api/cart/items/MUG-1", quantity, user, key)
+                        answer = connection.request("POST", cart_path(user) + "/setQuantity", quantity, user, key)
                     if not answer.ok:
                         refused.append(answer)
                         return
@@ -169,7 +173,7 @@ class node_test(unittest.TestCase):
         self.assertEqual({answer.status for answer in refused} - {503}, set())
         node.start()
         for user, version in acknowledged.items():
-            seen = int(node.request("GET", "/api/cart", user=user).headers["etag"].strip('"'))
+            seen = int(get_cart(node, user).headers["etag"].strip('"'))
             # A command that was committed but whose answer the client did not get any more may add one.
             self.assertIn(seen, (version, version + 1))
 
@@ -190,11 +194,11 @@ class node_test(unittest.TestCase):
             self.assertEqual(connection.request("GET", "/healthz").status, 200)
             config.write_text("[http]\nbody_size_bytes_max = 4096\nlisen = \"127.0.0.1:1\"\n")
             self.assertIn(f"{config}:3: [http] has no key", reload(CONFIG_ERROR).stderr)
-            self.assertEqual(node.request("POST", "/api/cart/items", long, "rea", "r-1").status, 413)
+            self.assertEqual(node.request("POST", "/api/actors/cart/rea/addItem", long, "rea", "r-1").status, 413)
             config.write_text("[node]\nthreads = 3\n[http]\nbody_size_bytes_max = 4096\n")
             self.assertEqual(json.loads(reload(0, "--json").stdout),
                              {"config": str(config), "taken_up": ["[http] body_size_bytes_max"], "after_restart": ["[node] threads"]})
-            self.assertNotEqual(connection.request("POST", "/api/cart/items", long, "rea", "r-2").status, 413)
+            self.assertNotEqual(connection.request("POST", "/api/actors/cart/rea/addItem", long, "rea", "r-2").status, 413)
         self.assertEqual(reload(0).stdout, "after a restart: [node] threads\n")
 
     def test_a_node_that_is_alone_says_so_whatever_is_asked_of_its_cluster(self):
@@ -221,13 +225,13 @@ class node_test(unittest.TestCase):
         node.process.send_signal(signal.SIGHUP)
         done = eventually("the config is read again", lambda: node.log_line("reloaded"))
         self.assertEqual((done["taken_up"], done["after_restart"]), ("[http] body_size_bytes_max", "[node] threads"))
-        self.assertEqual(node.request("POST", "/api/cart/items", {"note": " " * 5000}, "hup").status, 413)
+        self.assertEqual(node.request("POST", "/api/actors/cart/hup/addItem", {"note": " " * 5000}, "hup").status, 413)
         self.assertEqual(node.stop(), 0)
 
     def test_a_node_stops_when_its_terminal_is_closed(self):
         keeper, terminal = os.openpty()
         process = subprocess.Popen([binary(), "node"], stdin=terminal, stdout=terminal, stderr=terminal, start_new_session=True,
-                                   env={**os.environ, "BV_NODE_DATA_DIR": str(self.folder / "data"), "BV_HTTP_LISTEN": "127.0.0.1:0"})
+                                   env={**os.environ, **hosting(), "BV_NODE_DATA_DIR": str(self.folder / "data"), "BV_HTTP_LISTEN": "127.0.0.1:0"})
         self.addCleanup(process.kill)
         os.close(terminal)
         said = b""
@@ -248,15 +252,15 @@ class node_test(unittest.TestCase):
         self.assertIsNone(node.log_line("the last run did not end cleanly"))
 
     def test_a_request_that_failed_is_in_the_log_by_its_correlation_id(self):
-        node = self.node(BV_HTTP_CONNECTIONS_MAX=1, BV_NODE_SAMPLE_DATA="false").start()
+        node = self.node(BV_HTTP_CONNECTIONS_MAX=1).start()
         with node.connect() as connection:
-            eventually("one connection is let in", lambda: connection.request("GET", "/api/cart", user="ann").status != 503)
-            refused = node.request("GET", "/api/cart?token=secret", headers={"X-Correlation-Id": "lost-1"})
+            eventually("one connection is let in", lambda: get_cart(connection, "ann").status != 503)
+            refused = node.request("GET", "/api/catalog/products?token=secret", headers={"X-Correlation-Id": "lost-1"})
             self.assertEqual((refused.status, refused.json["correlationId"]), (503, "lost-1"))
             self.assertEqual(node.request("GET", "/healthz").status, 200)
         lost = eventually("the log has it", lambda: [line for line in map(json.loads, node.log.splitlines()) if line.get("correlation_id") == "lost-1"])
         self.assertEqual([lost[0][key] for key in ("component", "message", "method", "path", "status", "code")],
-                         ["http", "request failed", "GET", "/api/cart", "503", "too_many_connections"])
+                         ["http", "request failed", "GET", "/api/catalog/products", "503", "too_many_connections"])
         self.assertNotIn("secret", node.log)
 
     def test_clients_can_not_take_the_last_file_descriptors(self):
@@ -266,7 +270,7 @@ class node_test(unittest.TestCase):
             for _ in range(400):
                 idle.enter_context(socket.create_connection(("127.0.0.1", node.port)))
             eventually("the node says that it lives", lambda: self.status_of(node, "/healthz") == 200)
-            eventually("what is asked of it is refused, not left waiting", lambda: self.status_of(node, "/api/cart") == 503)
+            eventually("what is asked of it is refused, not left waiting", lambda: self.status_of(node, "/api/catalog/products") == 503)
             done = run_bv("admin", "--data-dir", str(self.folder / "data"), "reload")
             self.assertEqual(done.returncode, 0, done.stderr)
             self.assertIn("no file descriptor is left", node.log)
@@ -301,7 +305,7 @@ class node_test(unittest.TestCase):
         middle = len(data.rstrip(b"\0")) // 2  # without the prewritten zeros
         data[middle:middle + 64] = bytes(byte ^ 0xFF for byte in data[middle:middle + 64])
         victim.write_bytes(data)
-        again = run_bv("node", BV_NODE_DATA_DIR=str(self.folder / "data"), BV_HTTP_LISTEN="127.0.0.1:0")
+        again = run_bv("node", **FIXTURE, BV_NODE_DATA_DIR=str(self.folder / "data"), BV_HTTP_LISTEN="127.0.0.1:0")
         self.assertEqual(again.returncode, FAILURE)
         self.assertIn("journal_corrupt", again.stderr)
 

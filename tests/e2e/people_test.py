@@ -7,7 +7,7 @@ import subprocess
 import unittest
 from pathlib import Path
 
-from bv_node import binary, eventually, temporary_folder
+from bv_node import FIXTURE, binary, eventually, hosting, needs_apps, temporary_folder
 from checked import PASSWORD, Browser, Checked, bearer, code_of
 from web_socket import WebSocket
 
@@ -16,18 +16,21 @@ def totp(secret: str, when: str = "now") -> str:
     return subprocess.run(["oathtool", "--totp", "--base32", "--now", when, secret], capture_output=True, text=True, check=True).stdout.strip()
 
 
-class people_test(unittest.TestCase):
+class PeopleCase(unittest.TestCase):
     node: Checked
+    settings = FIXTURE | {"BV_ACCESS_ROLES": "customer cart:read cart:write,anybody search_products:read"}
 
     @classmethod
     def setUpClass(cls) -> None:
-        cls.node = Checked.at(Path(cls.enterClassContext(temporary_folder())), {"BV_HTTP_TRUSTED_PROXIES": "127.0.0.0/8", "BV_PAYMENTS_APPROVE_PERCENT": 100})
+        cls.node = Checked.at(Path(cls.enterClassContext(temporary_folder())), {"BV_HTTP_TRUSTED_PROXIES": "127.0.0.0/8", **cls.settings})
         cls.addClassCleanup(cls.node.close)
         cls.node.start()
 
     def invited(self, email: str, *roles: str) -> Browser:
         return Browser(self.node).choose_password(self.node.told("access", "invite", email, *(f"--role={one}" for one in roles))["link"])
 
+
+class people_test(PeopleCase):
     def test_an_account_begins_with_a_link_that_is_good_once(self) -> None:
         ada = Browser(self.node)
         link = ada.ask_for_link(" Ada@Example.com ")
@@ -101,9 +104,9 @@ class people_test(unittest.TestCase):
     def test_a_cookie_commands_from_this_origin_only(self) -> None:
         he = self.invited("origin@example.com")
         for origin in ("https://evil.example", "null", ""):
-            self.assertEqual(code_of(he.request("POST", "/api/cart/items", {"sku": "MUG-1"}, {"Origin": origin})), "origin_not_allowed", origin)
+            self.assertEqual(code_of(he.request("POST", "/api/actors/cart/origin/addItem", {"sku": "MUG-1"}, {"Origin": origin})), "origin_not_allowed", origin)
         self.assertEqual(he.go("/auth/account/end-sessions", {}, {"Origin": "https://evil.example"}).status, 403)
-        self.assertEqual(he.request("GET", "/api/cart").json["lines"], [])
+        self.assertEqual(he.request("GET", "/api/actors/cart/origin").status, 404)
         cookie = {"Cookie": "bv_session=" + he.cookies["bv_session"]}
         with self.assertRaisesRegex(AssertionError, "403"):
             WebSocket(self.node.port, cookie | {"Origin": "https://evil.example"})
@@ -114,6 +117,51 @@ class people_test(unittest.TestCase):
         he.go("/auth/logout", {})
         self.assertEqual(code_of(self.node.request("GET", "/api/me", headers=cookie)), "login_required")
         self.assertEqual(line.next(), {"type": "close", "code": 4401})
+
+    def test_a_key_is_shown_once_and_has_no_more_than_its_maker(self) -> None:
+        he = self.invited("tinkerer@example.com")
+        self.assertTrue(he.request("POST", "/api/actors/cart/keyed/addItem", {"sku": "MUG-1"}).ok)
+        self.assertEqual(code_of(he.request("POST", "/auth/keys", {"name": "mine", "scopes": ["order:read:any"]})), "scope_missing")
+        made = he.request("POST", "/auth/keys", {"name": "shell script", "scopes": ["cart:read", "apikey:manage"], "days": 2}).json
+        with_key = lambda method, path, body=None: code_of(self.node.request(method, path, body, headers=bearer(made["key"])))
+        self.assertEqual([with_key("GET", "/api/actors/cart/keyed"), with_key("POST", "/api/actors/cart/keyed/clear"), with_key("POST", "/auth/keys", {"scopes": ["cart:read"]})], ["", "scope_missing", "forbidden"])
+        (listed,) = he.request("GET", "/api/me/keys").json["items"]
+        self.assertEqual((listed["name"], "lastUsedAt" in listed), ("shell script", True))
+        self.assertNotIn(made["key"].split("_")[3].encode(), self.node.all_that_it_wrote())
+        he.go("/auth/account")
+        he.submit("/auth/account/revoke-key")
+        self.assertEqual(with_key("GET", "/api/actors/cart/keyed"), "bad_token")
+        he.submit("/auth/keys", name="by form", scopes="cart:read")
+        self.assertIn("bvk_default_", he.page)
+
+    def test_the_command_line_logs_in_on_another_device(self) -> None:
+        he = self.invited("operator@example.com", "admin")
+        home = {"XDG_CONFIG_HOME": self.enterContext(temporary_folder())}
+        rpc = self.node.log_line("listening")["address"]
+        with subprocess.Popen([binary(), "login", f"http://127.0.0.1:{self.node.port}", "--connect", rpc], stderr=subprocess.PIPE, text=True, env=os.environ | home) as login:
+            self.addCleanup(login.kill)
+            assert login.stderr
+            code = login.stderr.readline().split()[-1]
+            he.go("/auth/device")
+            self.assertEqual(he.submit("/auth/device", user_code="BBBB-BBBB").status, 400)
+            he.submit("/auth/device", user_code=code.lower().replace("-", " "))
+            self.assertIn("Stops push notifications to this device.", he.page)
+            he.submit("/auth/device", answer="yes")
+            self.assertEqual(login.wait(60), 0)
+        self.assertEqual(Path(home["XDG_CONFIG_HOME"], "bv/login.json").stat().st_mode & 0o777, 0o600)
+        asked = self.node.bv("get", "bv_person/" + he.principal(), "--connect", rpc, "--json", environment=home)
+        self.assertIn("operator@example.com", asked.stdout, asked.stderr)
+        token = self.node.bv("login", "--print-token", environment=home).stdout.strip()
+        self.assertTrue(self.node.request("GET", "/metrics", headers=bearer(token)).ok)
+        self.assertEqual(self.node.bv("logout", environment=home).returncode, 0)
+        self.assertEqual(self.node.request("GET", "/metrics", headers=bearer(token)).status, 401)
+        self.assertEqual(json.loads(self.node.bv("get", "cart/x", "--connect", rpc, "--json", environment=home).stderr)["error"]["code"], "login_required")
+        self.assertNotIn(PASSWORD.encode(), self.node.all_that_it_wrote())
+
+
+@needs_apps
+class shoppers_test(PeopleCase):
+    settings = hosting("shop")
 
     def test_a_guests_cart_joins_that_of_his_account(self) -> None:
         at_home = self.invited("shopper@example.com")
@@ -126,21 +174,6 @@ class people_test(unittest.TestCase):
         self.assertEqual(code_of(guest.request("POST", "/api/orders", {})), "scope_missing")
         guest.log_in("shopper@example.com")
         eventually("both are one", lambda: {one["sku"]: one["quantity"] for one in guest.request("GET", "/api/cart").json["lines"]} == {"MUG-1": 3, "MUG-2": 2})
-
-    def test_a_key_is_shown_once_and_has_no_more_than_its_maker(self) -> None:
-        he = self.invited("tinkerer@example.com")
-        self.assertEqual(code_of(he.request("POST", "/auth/keys", {"name": "mine", "scopes": ["order:read:any"]})), "scope_missing")
-        made = he.request("POST", "/auth/keys", {"name": "shell script", "scopes": ["cart:read", "apikey:manage"], "days": 2}).json
-        with_key = lambda method, path, body=None: code_of(self.node.request(method, path, body, headers=bearer(made["key"])))
-        self.assertEqual([with_key("GET", "/api/cart"), with_key("DELETE", "/api/cart"), with_key("POST", "/auth/keys", {"scopes": ["cart:read"]})], ["", "scope_missing", "forbidden"])
-        (listed,) = he.request("GET", "/api/me/keys").json["items"]
-        self.assertEqual((listed["name"], "lastUsedAt" in listed), ("shell script", True))
-        self.assertNotIn(made["key"].split("_")[3].encode(), self.node.all_that_it_wrote())
-        he.go("/auth/account")
-        he.submit("/auth/account/revoke-key")
-        self.assertEqual(with_key("GET", "/api/cart"), "bad_token")
-        he.submit("/auth/keys", name="by form", scopes="cart:read")
-        self.assertIn("bvk_default_", he.page)
 
     def test_staff_acts_for_a_customer_and_the_event_says_who(self) -> None:
         admin, sam, bob = self.invited("boss@example.com", "admin"), self.invited("sam@example.com"), self.invited("bob@example.com")
@@ -164,30 +197,6 @@ class people_test(unittest.TestCase):
         there = Browser(self.node).sign_up("both@example.com", "acme")
         self.assertEqual((there.me().json["roles"], there.request("GET", "/api/catalog/products").json["items"]), ([], []))
         self.assertEqual(self.node.request("GET", "/api/catalog/products", headers={"Host": "shop.acme.example:8080"}).json["items"], [])
-
-    def test_the_command_line_logs_in_on_another_device(self) -> None:
-        he = self.invited("operator@example.com", "admin")
-        home = {"XDG_CONFIG_HOME": self.enterContext(temporary_folder())}
-        rpc = self.node.log_line("listening")["address"]
-        with subprocess.Popen([binary(), "login", f"http://127.0.0.1:{self.node.port}", "--connect", rpc], stderr=subprocess.PIPE, text=True, env=os.environ | home) as login:
-            self.addCleanup(login.kill)
-            assert login.stderr
-            code = login.stderr.readline().split()[-1]
-            he.go("/auth/device")
-            self.assertEqual(he.submit("/auth/device", user_code="BBBB-BBBB").status, 400)
-            he.submit("/auth/device", user_code=code.lower().replace("-", " "))
-            self.assertIn("Empties the cart.", he.page)
-            he.submit("/auth/device", answer="yes")
-            self.assertEqual(login.wait(60), 0)
-        self.assertEqual(Path(home["XDG_CONFIG_HOME"], "bv/login.json").stat().st_mode & 0o777, 0o600)
-        asked = self.node.bv("get", "bv_person/" + he.principal(), "--connect", rpc, "--json", environment=home)
-        self.assertIn("operator@example.com", asked.stdout, asked.stderr)
-        token = self.node.bv("login", "--print-token", environment=home).stdout.strip()
-        self.assertTrue(self.node.request("GET", "/metrics", headers=bearer(token)).ok)
-        self.assertEqual(self.node.bv("logout", environment=home).returncode, 0)
-        self.assertEqual(self.node.request("GET", "/metrics", headers=bearer(token)).status, 401)
-        self.assertEqual(json.loads(self.node.bv("get", "cart/x", "--connect", rpc, "--json", environment=home).stderr)["error"]["code"], "login_required")
-        self.assertNotIn(PASSWORD.encode(), self.node.all_that_it_wrote())
 
 
 if __name__ == "__main__":

@@ -9,7 +9,7 @@ import subprocess
 import unittest
 from pathlib import Path
 
-from bv_node import Node, binary, earlier_binary, eventually, temporary_folder
+from bv_node import Node, binary, earlier_binary, eventually, hosting, temporary_folder
 from cluster import Cluster
 
 BIKES = """
@@ -66,7 +66,7 @@ class read_models_test(unittest.TestCase):
     def start(self, *nodes):
         for node in nodes:
             self.addCleanup(node.close)
-            node.settings |= {"BV_LUA_FILES": self.folder / "bikes.lua", "BV_NODE_SAMPLE_DATA": "false",
+            node.settings |= {"BV_LUA_FILES": self.folder / "bikes.lua", **hosting(),
                               "BV_AUTH_OPERATORS": "boss"}
             node.spawn()
         for node in nodes:

@@ -8,7 +8,8 @@ import subprocess
 import unittest
 from pathlib import Path
 
-from bv_node import ROOT, Node, Unreachable, binary, eventually, long_only, temporary_folder
+from bv_node import FIXTURE, ROOT, Node, Unreachable, binary, eventually, hosting, long_only, needs_apps, temporary_folder
+from carts import add_item, get_cart
 from checked import Browser, Checked
 from cluster import admin
 from mock_service import MockService
@@ -19,11 +20,11 @@ MUG = {"sku": "MUG-1", "quantity": 1}
 
 
 def add_mug(node, user, key=None):
-    return node.request("POST", "/api/cart/items", MUG, user, key)
+    return add_item(node, user, key)
 
 
 def mugs_of(node, user):
-    cart = node.request("GET", "/api/cart", user=user)
+    cart = get_cart(node, user)
     return sum(line["quantity"] for line in cart.json["lines"]) if cart.ok else 0
 
 
@@ -37,11 +38,13 @@ def is_listening(port):
 
 
 class RegionCase(unittest.TestCase):
+    settings: dict[str, str] = {}
+
     def setUp(self):
         self.folder = Path(self.enterContext(temporary_folder()))
 
     def regions(self, **options):
-        regions = Regions(self.folder, **options)
+        regions = Regions(self.folder, **(self.settings | options))
         self.addCleanup(regions.close)
         return regions
 
@@ -58,6 +61,8 @@ class RegionCase(unittest.TestCase):
 
 
 class region_test(RegionCase):
+    settings = FIXTURE
+
     def reject_as_old_primary(self, node):
         """The code of the rejection, or None while the node does not listen."""
         try:
@@ -149,7 +154,7 @@ class region_test(RegionCase):
         self.assertEqual(follower.request("GET", "/api/bv/region").json["primaryRegion"], "east")
 
         follower.close()
-        alone = Node(follower.folder, {"BV_CLUSTER_SHARDS": 4}, starts=follower.starts)
+        alone = Node(follower.folder, FIXTURE | {"BV_CLUSTER_SHARDS": 4}, starts=follower.starts)
         alone.spawn()
         self.assertEqual(alone.process.wait(60), 1)
         self.assertIn("region_required", alone.log)
@@ -219,7 +224,7 @@ class region_test(RegionCase):
         self.wait_for_mugs(regions.west, "ann", 2)
 
         admin("backup", "--data-dir", west.folder / "data", "--to", self.folder / "of-west")
-        restored = Node(self.folder / "restored", {"BV_CLUSTER_SHARDS": 4})
+        restored = Node(self.folder / "restored", FIXTURE | {"BV_CLUSTER_SHARDS": 4})
         self.addCleanup(restored.close)
         admin("restore", "--data-dir", restored.folder / "data", "--from", self.folder / "of-west")
         self.must_add(restored.start(), "ann")
@@ -245,7 +250,9 @@ class region_test(RegionCase):
             shutil.rmtree(west.folder / "data")
 
     @long_only
+    @needs_apps
     def test_a_user_signs_up_at_a_follower_and_stays_logged_in_after_a_switch(self):
+        self.settings = hosting("shop")
         regions = self.regions(make_node=Checked.at)
         regions.start_east()
         east, west = regions.east.first, regions.west.first
@@ -265,6 +272,7 @@ class region_test(RegionCase):
         self.assertEqual(len(ada.request("GET", "/api/cart").json["lines"]), 1)
 
     @long_only
+    @needs_apps
     def test_the_example_configs_are_valid(self):
         admin("ca", "init", "--folder", self.folder / "ca")
         for region in ("east", "west"):

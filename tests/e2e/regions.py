@@ -131,7 +131,8 @@ class Regions:
         self.east.spawn()
         for node in self.east.nodes:
             node.wait_until_ready()
-        self.east.first.wait_for_sample_data()
+        if self.east.first.hosts("shop"):
+            self.east.first.wait_for_sample_data()
 
     def start(self):
         self.start_east()

@@ -6,7 +6,7 @@ import unittest
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-from bv_node import Node, eventually, temporary_folder
+from bv_node import Node, eventually, hosting, temporary_folder
 from remote_handlers import Handler, Puppet, each, selling
 from remote_test import COMPILED, CONTRACT, ask, orders_of, sell, setUpModule  # noqa: F401
 
@@ -51,7 +51,7 @@ class remote_faults_test(unittest.TestCase):
         return puppet
 
     def node(self, contract, handler, **settings):
-        settings |= {"BV_REMOTE_AGGREGATES": f"{contract} {handler.address}", "BV_NODE_SAMPLE_DATA": "false"}
+        settings |= {"BV_REMOTE_AGGREGATES": f"{contract} {handler.address}", **hosting()}
         node = Node(self.folder / "node", settings)
         self.addCleanup(node.close)
         return node.start()

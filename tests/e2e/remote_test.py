@@ -13,7 +13,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
 
-from bv_node import ROOT, Answer, Node, Unreachable, binary, eventually, suspend
+from bv_node import FIXTURE, ROOT, Answer, Node, Unreachable, binary, eventually, hosting, needs_apps, suspend
 from cluster import Cluster, at_rest
 from ports import free_ports
 from remote_handlers import Handler, Json, Puppet, compile_project, each, selling
@@ -111,7 +111,7 @@ class remote_test(unittest.TestCase):
 
     def node(self, handler: str, **settings: object) -> Node:
         made = Node(self.folder / "node", {"BV_REMOTE_AGGREGATES": f"{CONTRACT} {handler}", "BV_REMOTE_TIMEOUT_MS": 20_000,
-                                           "BV_NODE_SAMPLE_DATA": "false", **settings})
+                                           **hosting(), **settings})
         self.addCleanup(made.close)
         made.start()
         return made
@@ -202,7 +202,7 @@ class remote_test(unittest.TestCase):
     def test_a_handler_that_hangs_costs_only_its_own(self) -> None:
         handler = self.handler(IN_TYPESCRIPT)
         node = self.node(handler.address, BV_CLUSTER_SHARDS=1, BV_RUNTIME_IN_FLIGHT_PER_SHARD_MAX=32, BV_REMOTE_TIMEOUT_MS=60_000,
-                         BV_RUNTIME_DEFAULT_DEADLINE_MS=60_000, BV_NODE_SAMPLE_DATA="true")
+                         BV_RUNTIME_DEFAULT_DEADLINE_MS=60_000, **FIXTURE)
         self.assertTrue(ask(node, "PUT", "/api/shows/s1", {"tickets": 100}).ok)
         suspend(handler.process.pid)
         with ThreadPoolExecutor(40) as threads:
@@ -210,7 +210,7 @@ class remote_test(unittest.TestCase):
             eventually("all but the handler's share are turned away", lambda: sum(one.done() for one in sales) == 36)
             # The one shard does a hundred other things while the sales wait.
             for number in range(100):
-                made = ask(node, "POST", "/api/cart/items", {"sku": "MUG-1", "quantity": 1}, user=f"user-{number}")
+                made = ask(node, "POST", f"/api/actors/cart/user-{number}/addItem", {"sku": "MUG-1", "quantity": 1}, user=f"user-{number}")
                 self.assertTrue(made.ok, made.body)
             self.assertEqual(ask(node, "GET", "/api/shows/s1").json["sold"], 0)
             self.assertEqual(sum(one.done() for one in sales), 36)
@@ -323,7 +323,7 @@ class remote_test(unittest.TestCase):
         def members() -> subprocess.CompletedProcess[str]:
             return subprocess.run([binary(), "admin", "--data-dir", nodes[0].folder / "data", "nodes"], capture_output=True, text=True, timeout=60)
         for node in nodes:
-            node.settings |= {"BV_REMOTE_AGGREGATES": f"{CONTRACT} {handler.address}", "BV_REMOTE_TIMEOUT_MS": 20_000, "BV_NODE_SAMPLE_DATA": "false"}
+            node.settings |= {"BV_REMOTE_AGGREGATES": f"{CONTRACT} {handler.address}", "BV_REMOTE_TIMEOUT_MS": 20_000, **hosting()}
             node.spawn()
         for node in nodes:
             node.wait_until_ready()
@@ -345,6 +345,7 @@ class remote_test(unittest.TestCase):
         for node in nodes:
             self.assert_nothing_lost(buyers, node, "?consistency=stale")
 
+    @needs_apps
     def test_what_is_wrong_with_the_config_is_said_before_the_node_starts(self) -> None:
         (self.folder / "broken.capnp").write_text(CONTRACT.read_text().replace("holdId @0 :Text;", "holdId @0 :Txt;", 1))
         (self.folder / "cart.capnp").write_text(CONTRACT.read_text().replace('name = "show"', 'name = "cart"'))

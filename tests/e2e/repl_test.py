@@ -6,9 +6,11 @@ import subprocess
 import unittest
 from pathlib import Path
 
-from bv_node import ROOT, Node, binary, pause, temporary_folder
+from bv_node import FIXTURE, FIXTURE_LUA, ROOT, Node, binary, needs_apps, pause, temporary_folder
+from carts import add_item
 
 TIMEOUT_S = 120
+EMBEDDED = ("--embedded", "--apps", "none", "--lua", FIXTURE_LUA)
 BLOCK = re.compile(r"^```lua\n(.*?)^```\n(?:```text\n(.*?)^```$)?", re.M | re.S)
 
 
@@ -38,6 +40,7 @@ class repl_test(unittest.TestCase):
         path.write_text(text)
         return path
 
+    @needs_apps
     def test_the_tutorial_prints_what_it_says(self):
         blocks = BLOCK.findall((ROOT / "docs/develop/repl.md").read_text())
         self.assertGreater(len(blocks), 10)
@@ -50,24 +53,25 @@ class repl_test(unittest.TestCase):
             self.assertRegex(said, f"^{pattern}$", f"after\n{code}it printed\n{said}")
 
     def test_a_script_ends_with_the_exit_code_that_it_earns(self):
-        fine = repl("--embedded", self.script("#!/usr/bin/env bv\nprint(arg[1], #arg)"), "one", "two", folder=self.folder)
+        fine = repl(*EMBEDDED, self.script("#!/usr/bin/env bv\nprint(arg[1], #arg)"), "one", "two", folder=self.folder)
         self.assertEqual((fine.returncode, fine.stdout, fine.stderr), (0, "one\t2\n", ""))
         self.assertEqual([p.name for p in self.folder.iterdir()], ["script.lua"], "the embedded node's folder has gone")
-        failed = repl("--embedded", self.script("\nexpect(cart('a').version, 1)"))
+        failed = repl(*EMBEDDED, self.script("\nexpect(cart('a').version, 1)"))
         self.assertEqual(failed.returncode, 1)
         self.assertIn("script.lua:2: expected 1, got 0", failed.stderr)
-        self.assertEqual(repl("--embedded", self.folder / "none.lua").returncode, 2)
+        self.assertEqual(repl(*EMBEDDED, self.folder / "none.lua").returncode, 2)
         self.assertEqual(repl("--nonsense").returncode, 2)
 
     def test_standard_input_is_a_script_too(self):
-        done = repl("--embedded", "--json", "-", text='cart("alice").version, usd "1.50"')
+        done = repl(*EMBEDDED, "--json", "-", text='cart("alice").version, usd "1.50"')
         self.assertEqual((done.returncode, done.stdout), (0, '0\n{"minor":150,"currency":"USD"}\n'), done.stderr)
 
     def test_a_byte_order_mark_is_no_part_of_a_script(self):
         for text in ('print("hi")', '#!/usr/bin/env bv\r\nprint("hi")\r\n'):
-            self.assertEqual(repl("--embedded", self.script("\ufeff" + text)).stdout, "hi\n")
-        self.assertIn("needs --unsafe", repl("--embedded", self.script("print(os.time())")).stderr)
+            self.assertEqual(repl(*EMBEDDED, self.script("\ufeff" + text)).stdout, "hi\n")
+        self.assertIn("needs --unsafe", repl(*EMBEDDED, self.script("print(os.time())")).stderr)
 
+    @needs_apps
     def test_a_simulated_world_goes_on_while_a_script_waits(self):
         done = repl("--sim", "happy_path", "--seed", "3", "-", text="""
             sim.run_until(function() return order("o-1").exists and order("o-1").state.status == "paid" end, 30)
@@ -79,7 +83,7 @@ class repl_test(unittest.TestCase):
 
     def test_an_embedded_node_that_is_told_to_end_leaves_nothing_behind(self):
         script = self.script('print("up") sleep(1000)')
-        with subprocess.Popen([binary(), "repl", "--embedded", str(script)], stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True,
+        with subprocess.Popen([binary(), "repl", *EMBEDDED, str(script)], stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True,
                               env={**os.environ, "TMPDIR": str(self.folder)}) as running:
             self.assertEqual(running.stdout.readline(), "up\n")
             running.send_signal(signal.SIGTERM)
@@ -88,7 +92,7 @@ class repl_test(unittest.TestCase):
         self.assertEqual([p.name for p in self.folder.iterdir()], ["script.lua"])
 
     def test_a_hostile_script_is_stopped_while_the_node_serves_others(self):
-        node = Node(self.folder / "node")
+        node = Node(self.folder / "node", dict(FIXTURE))
         self.addCleanup(node.close)
         node.start()
         hostile = {"while true do end": "instructions", "local t, long = {}, ('x'):rep(1000000) while true do t[#t + 1] = long .. #t end": "memory",
@@ -99,7 +103,7 @@ class repl_test(unittest.TestCase):
                 script.stdin.write(text)
                 script.stdin.close()
                 while script.poll() is None:
-                    self.assertTrue(node.request("GET", "/api/inventory/MUG-1").ok)
+                    self.assertTrue(node.request("GET", "/api/catalog/products").ok)
                     served += 1
                     pause(0.01)
                 self.assertIn(told, script.stderr.read(), text)
@@ -110,16 +114,20 @@ class repl_test(unittest.TestCase):
         data = self.folder / "data"
         define = next(code for code, _ in BLOCK.findall((ROOT / "docs/develop/repl.md").read_text()) if code.startswith("aggregate("))
         asked = 'local percent = coupon("A"):issue{percent = 10, uses = 3} return coupon("A").state'
-        first = repl("--embedded", "--data-dir", data, "--json", self.script(define + asked))
+        first = repl(*EMBEDDED, "--data-dir", data, "--json", self.script(define + asked))
         self.assertEqual((first.returncode, first.stdout), (0, '{"percent":10,"usesLeft":3}\n'), first.stderr)
-        again = repl("--embedded", "--data-dir", data, "--json", "-", text='coupon("A").state, coupon("A").version')
+        again = repl(*EMBEDDED, "--data-dir", data, "--json", "-", text='coupon("A").state, coupon("A").version')
         self.assertEqual((again.returncode, again.stdout), (0, '{"percent":10,"usesLeft":3}\n1\n'), again.stderr)
-        taken = repl("--embedded", self.script(define.replace('"coupon"', '"cart"')))
-        self.assertIn("the program already has an aggregate 'cart'", taken.stderr)
         done = subprocess.run([binary(), "repl", "export", "coupon", "--data-dir", data, "--out", self.folder], capture_output=True, text=True)
         self.assertEqual(done.returncode, 0, done.stderr)
         self.assertIn("struct Issue {", (self.folder / "coupon.capnp").read_text())
         self.assertIn("decide(const state& /*current*/, const redeem& /*cmd*/", (self.folder / "coupon.cpp").read_text())
+
+    @needs_apps
+    def test_a_name_of_an_application_is_taken(self):
+        define = next(code for code, _ in BLOCK.findall((ROOT / "docs/develop/repl.md").read_text()) if code.startswith("aggregate("))
+        taken = repl("--embedded", self.script(define.replace('"coupon"', '"cart"')))
+        self.assertIn("the program already has an aggregate 'cart'", taken.stderr)
 
     def test_the_names_that_access_has_brought_are_free_for_a_scripts_own_aggregates(self) -> None:
         define = next(code for code, _ in BLOCK.findall((ROOT / "docs/develop/repl.md").read_text()) if code.startswith("aggregate("))
@@ -128,7 +136,7 @@ class repl_test(unittest.TestCase):
         self.assertEqual(done.stdout.split(), ["1"] * len(names), done.stderr)
 
     def test_a_hostile_script_takes_nothing_from_others(self):
-        node = Node(self.folder / "node")
+        node = Node(self.folder / "node", dict(FIXTURE))
         node.start()
         self.addCleanup(node.close)
         address = f"{self.folder}/node/data/rpc.sock"
@@ -138,7 +146,7 @@ class repl_test(unittest.TestCase):
         self.addCleanup(hostile.stderr.close)
         served = 0
         while hostile.poll() is None:
-            self.assertTrue(node.request("GET", "/api/cart", user="ann").ok)
+            self.assertTrue(add_item(node, "ann").ok)
             served += 1
             pause(0.01)
         self.assertEqual(hostile.returncode, 1)

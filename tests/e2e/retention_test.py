@@ -3,7 +3,8 @@ import subprocess
 import unittest
 from pathlib import Path
 
-from bv_node import Node, binary, eventually, temporary_folder
+from bv_node import FIXTURE, Node, binary, eventually, temporary_folder
+from carts import add_item, get_cart
 
 SHORT = {"BV_RETENTION_KEEP": "cart 2s", "BV_RETENTION_WAY_BACK": "1s"}
 CUSTOMERS, ITEMS = 20, 10
@@ -16,12 +17,12 @@ class retention_test(unittest.TestCase):
         self.folder = Path(folder.name)
 
     def node(self, name, **settings):
-        node = Node(self.folder / name, {**SHORT, **settings})
+        node = Node(self.folder / name, {**FIXTURE, **SHORT, **settings})
         self.addCleanup(node.close)
         return node
 
     def carts(self, node):
-        return {n: node.request("GET", "/api/cart", user=f"user-{n}").json for n in range(CUSTOMERS)}
+        return {n: get_cart(node, f"user-{n}").json for n in range(CUSTOMERS)}
 
     def dropped(self, node):
         return node.request("GET", "/api/actors/cart/user-0/events").status == 404 and node.request("GET", "/api/events").status == 404
@@ -31,7 +32,7 @@ class retention_test(unittest.TestCase):
         for number in range(CUSTOMERS):
             with node.connect() as connection:
                 for item in range(ITEMS):
-                    answer = connection.request("POST", "/api/cart/items", {"sku": "MUG-1", "quantity": 1}, f"user-{number}", f"{number}-{item}")
+                    answer = add_item(connection, f"user-{number}", f"{number}-{item}")
                     self.assertTrue(answer.ok, answer.body)
         before = self.carts(node)
         self.assertEqual(before[0]["lines"][0]["quantity"], ITEMS)
@@ -43,7 +44,7 @@ class retention_test(unittest.TestCase):
         node.start()
         self.assertTrue(self.dropped(node))
         self.assertEqual(self.carts(node), before)
-        again = node.request("POST", "/api/cart/items", {"sku": "MUG-1", "quantity": 1}, "user-3", f"3-{ITEMS - 1}")
+        again = add_item(node, "user-3", f"3-{ITEMS - 1}")
         self.assertEqual(again.headers.get("idempotent-replayed"), "true")
 
         backup, restored = self.folder / "backup", self.node("two", BV_RETENTION_KEEP="")
@@ -58,11 +59,11 @@ class retention_test(unittest.TestCase):
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
 
     def test_what_a_read_model_needs_is_not_ended(self):
-        node = self.node("one", BV_RETENTION_KEEP="order 90d")
+        node = self.node("one", BV_RETENTION_KEEP="product 90d")
         node.spawn()
         self.assertNotEqual(node.process.wait(60), 0)
         self.assertIn("retention_impossible", node.log)
-        self.assertIn("orders_by_customer", node.log)
+        self.assertIn("product_search", node.log)
         node.process = None
 
 

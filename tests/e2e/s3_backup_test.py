@@ -41,7 +41,7 @@ class s3_backup_test(S3Cases, unittest.TestCase):
         return reached, released
 
     def test_a_failed_upload_is_reported_until_a_backup_succeeds(self):
-        node = self.node(BV_NODE_SAMPLE_DATA="false").start()
+        node = self.node().start()
         self.assertIn("only to its [backup] url", self.admin("backup", "--data-dir", node.folder / "data", "--to", "s3://other", code=2))
         self.storage.intercept = lambda method, key: rejection(403, "AccessDenied") if method == "PUT" and "/log/" not in key else None
         self.assertIn("s3_denied", self.upload(node, code=1))
@@ -63,13 +63,13 @@ class s3_backup_test(S3Cases, unittest.TestCase):
         self.assertEqual(list(self.folder.glob("restored*")), [])
 
     def test_an_interrupted_upload_is_never_complete_and_is_repeated(self):
-        node = self.node(BV_NODE_SAMPLE_DATA="false", BV_BACKUP_SCHEDULE=YEARLY)
+        node = self.node(BV_BACKUP_SCHEDULE=YEARLY)
         for interrupt in (node.stop, node.kill):  # stop() would time out if the node waited for the response
             reached, _ = self.hang_at("/manifest.json")
             node.start()
             self.assertTrue(reached.wait(TIMEOUT_S))
             self.assertIn("already_running", self.upload(node, code=1))
-            self.assertTrue(node.request("POST", "/api/catalog/products", lamp(f"LAMP-{node.starts}"), "admin").ok)
+            self.assertTrue(node.request("POST", f"/api/actors/product/{node.starts}/create", lamp(f"LAMP-{node.starts}"), "admin").ok)
             self.assertFalse(interrupt())
         self.assertEqual((self.listed(), len(self.listed("incomplete"))), ([], 2))
         for url in (f"{self.url}/latest", self.listed("incomplete")[0]):
@@ -101,7 +101,7 @@ class s3_backup_test(S3Cases, unittest.TestCase):
 
     @long_only
     def test_an_interrupted_download_is_deleted(self):
-        backup = self.upload(self.node(BV_NODE_SAMPLE_DATA="false").start())
+        backup = self.upload(self.node().start())
         restore = ["restore", "--from", backup["folder"], "--data-dir", self.folder / "restored"]
         reached, _ = self.hang_at("/log/CURRENT", "GET")
         with subprocess.Popen([binary(), "admin", *restore], env={**os.environ, **self.variables}) as command:
@@ -114,12 +114,12 @@ class s3_backup_test(S3Cases, unittest.TestCase):
         released = threading.Event()
         self.addCleanup(released.set)
         self.storage.intercept = lambda method, key: released.wait() and None
-        node = self.node(BV_NODE_SAMPLE_DATA="false").start()
+        node = self.node().start()
         eventually("the warning", lambda: "backup_failing" in warnings_of(node), 2 * TIMEOUT_S)
 
     @long_only
     def test_a_node_stops_while_a_requested_upload_hangs(self):
-        node = self.node(BV_NODE_SAMPLE_DATA="false").start()
+        node = self.node().start()
         reached, _ = self.hang_at("/log/CURRENT")
         with ThreadPoolExecutor() as pool:
             command = pool.submit(self.upload, node, code=1)
@@ -131,10 +131,11 @@ class s3_backup_test(S3Cases, unittest.TestCase):
     @long_only
     def test_the_backups_of_a_node_that_lost_its_data_do_not_replace_or_hide_the_earlier_one(self):
         node = self.node(BV_BACKUP_KEEP=1).start()
+        for number in range(20):
+            self.add_mug(node, f"mug-{number}")
         needed = self.upload(node)["folder"]
         node.kill()
         shutil.rmtree(node.folder / "data")
-        node.settings["BV_NODE_SAMPLE_DATA"] = "false"
         self.upload(node.start())
         empty = self.upload(node)["folder"]
         self.assertEqual(self.listed(), [needed, empty])
@@ -161,7 +162,7 @@ class s3_backup_test(S3Cases, unittest.TestCase):
     def test_a_rotated_secret_ends_the_failure_without_a_restart(self):
         secret = self.folder / "secret"
         secret.write_text("expired-secret\n")
-        node = self.node(BV_NODE_SAMPLE_DATA="false", BV_BACKUP_SCHEDULE=YEARLY, KEY_ID=ACCESS_KEY_ID,
+        node = self.node(BV_BACKUP_SCHEDULE=YEARLY, KEY_ID=ACCESS_KEY_ID,
                          BV_BACKUP_ACCESS_KEY_ID="env:KEY_ID", BV_BACKUP_SECRET_ACCESS_KEY=f"file:{secret}").start()
         eventually("the node warns", lambda: "backup_failing" in warnings_of(node))
         secret.write_text(SECRET_ACCESS_KEY + "\n")

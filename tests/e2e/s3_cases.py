@@ -7,7 +7,8 @@ import uuid
 from datetime import datetime
 from pathlib import Path
 
-from bv_node import Node, binary, eventually, long_only, temporary_folder
+from bv_node import FIXTURE, Node, binary, eventually, long_only, temporary_folder
+from carts import add_item, get_cart
 from cluster import Cluster
 from metrics_test import metrics_of
 from mock_s3 import ACCESS_KEY_ID, BUCKET, SECRET_ACCESS_KEY
@@ -39,13 +40,13 @@ class S3Cases:
                           "AWS_ACCESS_KEY_ID": ACCESS_KEY_ID, "AWS_SECRET_ACCESS_KEY": SECRET_ACCESS_KEY, "TMPDIR": str(self.folder / "tmp")}
 
     def node(self, name="node", **settings):
-        node = Node(self.folder / name, {**self.variables, "BV_CLUSTER_SHARDS": 2, **settings})
+        node = Node(self.folder / name, {**FIXTURE, **self.variables, "BV_CLUSTER_SHARDS": 2, **settings})
         self.addCleanup(node.close)
         return node
 
     def cluster(self, **settings):
         """Three ready nodes with a cart. They get the backup settings only after that."""
-        cluster = Cluster(self.folder, shards=2)
+        cluster = Cluster(self.folder, shards=2, settings=FIXTURE)
         self.addCleanup(cluster.close)
         cluster.start()
         self.add_mug(cluster.nodes["a"], "first")
@@ -74,10 +75,10 @@ class S3Cases:
         return [backup["url"] for backup in self.admin("backups")["backups"] if backup["state"] == state]
 
     def add_mug(self, node, key):
-        eventually("a mug is added", lambda: node.request("POST", "/api/cart/items", {"sku": "MUG-1", "quantity": 1}, "ann", key).ok)
+        eventually("a mug is added", lambda: add_item(node, "ann", key).ok)
 
     def cart(self, node):
-        return node.request("GET", "/api/cart", user="ann").json
+        return get_cart(node, "ann").json
 
     def test_a_lost_node_is_restored_from_the_latest_backup(self):
         node = self.node(BV_BACKUP_SCHEDULE=YEARLY, BV_BACKUP_KEEP=2).start()
@@ -119,11 +120,12 @@ class S3Cases:
             while max(file.stat().st_size for file in log.iterdir()) < 13_000_000:
                 self.assertLess(len(descriptions), PRODUCTS_MAX, "no file of the log grows to three parts")
                 product = lamp(f"LARGE-{len(descriptions)}")
-                created = connection.request("POST", "/api/catalog/products", product, "admin")
+                path = f"/api/actors/product/{product['sku']}"
+                created = connection.request("POST", path + "/create", product, "admin")
                 self.assertTrue(created.ok, created.body)
-                descriptions[created.headers["location"]] = product["description"]
+                descriptions[path] = product["description"]
         backup = self.upload(node)
-        copy = self.node("copy", BV_NODE_SAMPLE_DATA="false")
+        copy = self.node("copy")
         self.assertEqual(self.admin("restore", "--from", backup["folder"], "--data-dir", copy.folder / "data")["events"], backup["events"])
         copy.start()
         for path in list(descriptions)[::-500]:

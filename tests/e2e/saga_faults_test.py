@@ -5,7 +5,7 @@ import sys
 import unittest
 from pathlib import Path
 
-from bv_node import ROOT, Node, binary, eventually, temporary_folder
+from bv_node import ROOT, Node, binary, eventually, hosting, temporary_folder
 from cluster import Cluster, at_rest
 from remote_handlers import Handler
 
@@ -47,7 +47,7 @@ class saga_faults_test(unittest.TestCase):
     def setUp(self):
         self.folder = Path(self.enterContext(temporary_folder()))
         self.script = self.folder / "rules.lua"
-        self.settings = {"BV_LUA_FILES": self.script, "BV_NODE_SAMPLE_DATA": "false", "BV_AUTH_OPERATORS": "boss"}
+        self.settings = {"BV_LUA_FILES": self.script, **hosting(), "BV_AUTH_OPERATORS": "boss"}
 
     def node(self, script, **settings):
         self.script.write_text(script)

@@ -7,7 +7,7 @@ from contextlib import closing
 from pathlib import Path
 from typing import Any
 
-from bv_node import Node, binary, eventually, temporary_folder
+from bv_node import Node, binary, eventually, hosting, needs_apps, temporary_folder
 from caf_clients import gateway_settings
 from checked import Browser, Checked, bearer, code_of
 from wires import WAYS, elements_of, run
@@ -38,7 +38,7 @@ class saga_signals_test(unittest.TestCase):
     def setUp(self) -> None:
         self.folder = Path(self.enterContext(temporary_folder()))
         (self.folder / "rides.lua").write_text(RIDES)
-        self.settings: dict[str, Any] = {"BV_LUA_FILES": self.folder / "rides.lua", "BV_NODE_SAMPLE_DATA": "false"}
+        self.settings: dict[str, Any] = {"BV_LUA_FILES": self.folder / "rides.lua", **hosting()}
 
     def development_node(self) -> Node:
         settings = self.settings | gateway_settings() | {"BV_MQTT_ENABLED": "true"}
@@ -80,6 +80,11 @@ class saga_signals_test(unittest.TestCase):
         self.assertEqual((ended.status, ended.json["status"]), (200, "completed"))
         self.assertEqual(json.loads(ended.json["output"]),
                          {"bike": "b2", "name": "returned", "payload": "ada", "owner": "ada"})
+
+    @needs_apps
+    def test_a_saga_of_an_application_rejects_a_start_without_input(self) -> None:
+        self.settings |= hosting("wallet")
+        node = self.development_node()
         built_in = node.request("POST", "/api/bv/sagas/top-up-1/start", {"definition": "top-up"}, "boss")
         self.assertEqual(code_of(built_in), "saga_input_invalid")
 

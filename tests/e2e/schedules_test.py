@@ -6,7 +6,7 @@ from datetime import datetime
 from pathlib import Path
 from typing import Any
 
-from bv_node import Node, binary, eventually, temporary_folder
+from bv_node import Node, binary, eventually, hosting, temporary_folder
 
 DOMAIN = """
 aggregate("diary", {
@@ -33,7 +33,7 @@ class schedules_test(unittest.TestCase):
         self.addCleanup(folder.cleanup)
         self.code = Path(folder.name) / "diary.lua"
         self.code.write_text(DOMAIN + DECLARATION)
-        self.node = Node(Path(folder.name), {"BV_LUA_FILES": self.code, "BV_NODE_SAMPLE_DATA": "false"})
+        self.node = Node(Path(folder.name), {"BV_LUA_FILES": self.code, **hosting()})
         self.addCleanup(self.node.close)
 
     def bv(self, *arguments: str, code: int = 0) -> str:

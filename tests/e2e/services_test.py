@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import Any
 from urllib.parse import urlsplit
 
-from bv_node import ROOT, Node, binary, build_kind, eventually, temporary_folder
+from bv_node import ROOT, Node, binary, build_kind, eventually, hosting, temporary_folder
 from checked import Checked, bearer
 from mock_service import MockService, Request, Response
 
@@ -124,7 +124,7 @@ class services_case(unittest.TestCase):
     def start_node(cls, node: Node) -> None:
         cls.node = node
         node.config = cls.folder / "node.toml"
-        node.settings |= {"BV_NODE_SAMPLE_DATA": "false", "BV_CLUSTER_SHARDS": 2, "BV_LOG_LEVEL": "debug"}
+        node.settings |= {**hosting(), "BV_CLUSTER_SHARDS": 2, "BV_LOG_LEVEL": "debug"}
         cls.addClassCleanup(node.close)
         node.start()
 

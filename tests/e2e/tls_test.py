@@ -7,7 +7,7 @@ import subprocess
 import unittest
 from pathlib import Path
 
-from bv_node import START_TIMEOUT_S, Node, binary, eventually, temporary_folder
+from bv_node import FIXTURE, START_TIMEOUT_S, Node, binary, eventually, temporary_folder
 from event_stream import Stream
 from web_socket import WebSocket
 
@@ -36,8 +36,7 @@ class tls_test(unittest.TestCase):
         for name in ("shown", "next", "other"):
             run(binary(), "admin", "ca", "issue", "--ca", cls.folder / "ca", "--node", name, "--host", "127.0.0.1", "--host", "localhost",
                 "--out", cls.folder).check_returncode()
-        cls.node = Node(cls.folder / "node", {"BV_NODE_SAMPLE_DATA": "false", "BV_TLS_CERTIFICATE": cls.folder / "shown.crt",
-                                              "BV_TLS_KEY": cls.folder / "shown.key"})
+        cls.node = Node(cls.folder / "node", FIXTURE | {"BV_TLS_CERTIFICATE": cls.folder / "shown.crt", "BV_TLS_KEY": cls.folder / "shown.key"})
         cls.addClassCleanup(cls.node.close)
         cls.node.spawn()
         cls.node.port = eventually("the port is told", cls.node.find_port, START_TIMEOUT_S)
@@ -85,7 +84,7 @@ class tls_test(unittest.TestCase):
     def test_a_body_too_large_is_told_so(self) -> None:
         (self.folder / "large").write_text(" " * 3_000_000)
         for option in VERSIONS:
-            self.assertIn("body_too_large", self.curl("/api/catalog/products", option, "--json", f"@{self.folder / 'large'}"), option)
+            self.assertIn("body_too_large", self.curl("/api/actors/product/big/create", option, "--json", f"@{self.folder / 'large'}"), option)
 
     def test_a_client_that_reads_late_gets_every_byte(self) -> None:
         whole = self.curl("/openapi.json", "--http2").encode()
@@ -97,13 +96,14 @@ class tls_test(unittest.TestCase):
             self.assertEqual(answers.read().count(whole), 100)
 
     def test_nghttp2s_clients_with_tls_and_in_the_clear(self) -> None:
-        clear = Node(self.folder / "clear", {"BV_NODE_SAMPLE_DATA": "false"})
+        clear = Node(self.folder / "clear", FIXTURE)
         self.addCleanup(clear.close)
         clear.start()
         self.assertNotIn("strict-transport-security", clear.request("GET", "/healthz").headers)
         for url in (self.url, f"http://127.0.0.1:{clear.port}"):
             self.assertEqual(json.loads(run("nghttp", url + "/healthz").stdout), {"status": "ok"})
-            told = run("h2load", "-n", 2000, "-c", 4, "-m", 32, "-H", "X-User-Id: ann", url + "/api/cart").stdout
+            run("curl", "--cacert", self.folder / "ca/ca.crt", "--json", '{"sku": "MUG-1"}', url + "/api/actors/cart/ann/addItem")
+            told = run("h2load", "-n", 2000, "-c", 4, "-m", 32, "-H", "X-User-Id: ann", url + "/api/actors/cart/ann").stdout
             self.assertIn("Application protocol: h2", told)
             self.assertIn("2000 2xx", told)
 

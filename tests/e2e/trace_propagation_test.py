@@ -12,13 +12,13 @@ from pathlib import Path
 from typing import Any
 from urllib.parse import urlsplit
 
-from bv_node import ROOT, Node, eventually, temporary_folder
+from bv_node import FIXTURE, FIXTURE_LUA, ROOT, Node, eventually, hosting, needs_apps, temporary_folder
 from caf_clients import RawClient, gateway_settings
 from mock_service import MockService, Request, Response
 from mqtt_client import Client
 from remote_handlers import each, selling
 from span_collector import Span, SpanCollector, Trace, new_trace
-from traced_requests import ENTRIES, MUG, MUTATION, add_item_message, by_rest, by_rpc
+from traced_requests import ENTRIES, MUG, add_item_message, add_item_mutation, by_rest, by_rpc
 from web_socket import WebSocket
 
 EMAIL = "grace.hopper@example.com"
@@ -36,8 +36,6 @@ CONFIG = """
 operators = ["boss"]
 [outbound]
 allowed_networks = ["127.0.0.0/8"]
-[lua]
-files = ["workflow.lua"]
 [remote]
 aggregates = ["{contract} {url}/handler"]
 manifests = ["manifest.json {url}/workflows"]
@@ -104,7 +102,8 @@ class PropagationTest(TracedCase):
         cls.mock.respond = lambda request: Response(*handler(json.loads(request.body)["calls"])) if request.path == "/handler" else Response()
         cls.start_node(CONFIG.format(url=cls.mock.url, contract=ROOT / "docs/examples/remote/show.capnp",
                                      types=ROOT / "tests/e2e/remote_project/types.capnp"),
-                       BV_MQTT_ENABLED="true", BV_REMOTE_TIMEOUT_MS="60000", **gateway_settings())
+                       BV_MQTT_ENABLED="true", BV_REMOTE_TIMEOUT_MS="60000", **gateway_settings(),
+                       **hosting(), BV_LUA_FILES=f"{FIXTURE_LUA},workflow.lua")
 
     def handler_call(self, trace: Trace) -> Any:
         def calls() -> list[Any]:
@@ -148,7 +147,7 @@ class PropagationTest(TracedCase):
     def test_a_trace_id_without_a_span_id_is_kept_and_its_request_is_the_root(self) -> None:
         trace = Trace(new_trace().id, "0" * 16, "01")
         by_rest(self.node, "rootless", trace.header)
-        self.assertEqual(self.collector.wait_for("the root", trace.id, lambda span: "parentId" not in span)["name"], "POST /api/cart/items")
+        self.assertEqual(self.collector.wait_for("the root", trace.id, lambda span: "parentId" not in span)["name"], ENTRIES["rest"].span_name)
 
     def test_caf_reads_and_queries_continue_the_callers_trace(self) -> None:
         with closing(RawClient(self.node)) as client:
@@ -158,17 +157,6 @@ class PropagationTest(TracedCase):
                 client.request(*request, trace.header)
                 span = self.collector.entry_span(trace)
                 self.assertEqual((span["name"], span["tags"]["enduser.id"]), (f"gateway_actor/{request[0]}", "reader"))
-
-    def test_twin_patches_and_telemetry_continue_the_callers_trace(self) -> None:
-        self.assertTrue(self.node.request("PUT", "/api/bv/devices/pump", {}, "boss").ok)
-        with Client(self.node.mqtt_port) as device:
-            device.connect(user="boss")
-            for topic, pattern in (("devices/pump/telemetry", "telemetry"), ("devices/pump/twin/reported", "devices/+/twin/+")):
-                trace = new_trace()
-                self.assertLess(device.publish(topic, '{"flow": 5}', user_properties=[("traceparent", trace.header)]).code, 0x80)
-                span = self.collector.entry_span(trace)
-                self.assertEqual((span["kind"], span["name"]), ("CONSUMER", f"process {pattern}"))
-        self.collector.wait_for_path(self.collector.wait_for("the command", trace.id, lambda found: "bv.command" in found["tags"]), span)
 
     def test_a_request_whose_client_has_gone_is_a_failed_span(self) -> None:
         respond, released, trace = self.mock.respond, threading.Event(), new_trace()
@@ -251,7 +239,7 @@ class StopTest(TracedCase):
         self.addCleanup(released.set)
         self.mock.respond = lambda _: None if released.wait() else None
         contract = ROOT / "docs/examples/remote/show.capnp"
-        self.start_node(f'[remote]\naggregates = ["{contract} {self.mock.url}/handler"]\n', BV_NODE_SAMPLE_DATA="false",
+        self.start_node(f'[remote]\naggregates = ["{contract} {self.mock.url}/handler"]\n', **hosting(),
                         BV_REMOTE_TIMEOUT_MS="3000", BV_HTTP_DRAIN_TIMEOUT_MS="100")
         with self.node.connect() as connection:
             connection.http.request("POST", "/api/shows/s1/sales", '{"order": "o-1"}', {"Content-Type": "application/json", "X-User-Id": "ada"})
@@ -264,7 +252,7 @@ class WithoutTracingTest(TracedCase):
 
     @classmethod
     def setUpClass(cls) -> None:
-        cls.node = Node(Path(cls.enterClassContext(temporary_folder())), {"BV_MQTT_ENABLED": "true"})
+        cls.node = Node(Path(cls.enterClassContext(temporary_folder())), FIXTURE | {"BV_MQTT_ENABLED": "true"})
         cls.addClassCleanup(cls.node.close)
         cls.node.start()
 
@@ -276,7 +264,7 @@ class WithoutTracingTest(TracedCase):
             connection.send({"type": "connection_init"})
             connection.next()
             for number in "12":
-                connection.ask({"type": "subscribe", "id": number, "payload": {"query": MUTATION}})
+                connection.ask({"type": "subscribe", "id": number, "payload": add_item_mutation("graphql")})
         for user in ("plain", "graphql"):
             correlation_id = self.stored_events(user)[0]["correlationId"]
             self.assertEqual(self.stored_trace_ids(user), [correlation_id] * 2)
@@ -299,6 +287,23 @@ class WithoutTracingTest(TracedCase):
         self.assertEqual(dict(event.properties["user_properties"])["traceparent"], trace.header)
 
 
+@needs_apps
+class DevicesTest(TracedCase):
+    def test_twin_patches_and_telemetry_continue_the_callers_trace(self) -> None:
+        self.start_mocks()
+        self.start_node("", BV_MQTT_ENABLED="true", **hosting("devices"))
+        self.assertTrue(self.node.request("PUT", "/api/bv/devices/pump", {}, "boss").ok)
+        with Client(self.node.mqtt_port) as device:
+            device.connect(user="boss")
+            for topic, pattern in (("devices/pump/telemetry", "telemetry"), ("devices/pump/twin/reported", "devices/+/twin/+")):
+                trace = new_trace()
+                self.assertLess(device.publish(topic, '{"flow": 5}', user_properties=[("traceparent", trace.header)]).code, 0x80)
+                span = self.collector.entry_span(trace)
+                self.assertEqual((span["kind"], span["name"]), ("CONSUMER", f"process {pattern}"))
+        self.collector.wait_for_path(self.collector.wait_for("the command", trace.id, lambda found: "bv.command" in found["tags"]), span)
+
+
+@needs_apps
 class PaymentProviderTest(TracedCase):
     PROVIDERS = {
         "stripe": '[stripe]\nenabled = true\nurl = "{url}"\nkey = "env:SECRET"\nwebhook_secret = "env:SECRET"\nreturn_url = "https://shop.example"\n',
@@ -310,9 +315,11 @@ class PaymentProviderTest(TracedCase):
             with self.subTest(name):
                 self.start_mocks()
                 self.mock.respond = lambda request: Response(503)
-                self.start_node(table.format(url=self.mock.url), SECRET=PROVIDER_SECRET)
-                trace = new_trace()
-                self.post("/api/cart/items", MUG, "ada", new_trace())
+                self.start_node(table.format(url=self.mock.url), SECRET=PROVIDER_SECRET, **hosting("shop"))
+                trace, cart_trace = new_trace(), new_trace()
+                self.post("/api/cart/items", MUG, "ada", cart_trace)
+                tags = self.collector.entry_span(cart_trace)["tags"]
+                self.assertEqual((tags["http.route"], tags["url.path"]), ("/api/cart/items", "/api/cart/items"))
                 self.post("/api/orders", {"orderId": "o-1", "email": EMAIL, "payWith": {"token": "pm_card_visa"}}, "ada", trace)
                 span = self.collector.span_of(self.outgoing_request("/", trace).headers["traceparent"])
                 self.assertEqual((span["kind"], span["tags"]["http.response.status_code"], span["tags"]["error"]), ("CLIENT", "503", "503"))

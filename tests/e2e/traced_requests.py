@@ -9,44 +9,53 @@ from typing import Any
 from basp_bytes import error_code
 from bv_node import Node
 from caf_clients import RawClient
+from carts import add_item
 from mqtt_client import Client
 from web_socket import WebSocket
 from wires import TIMEOUT_S, told_by_rpc
 
 MUG = {"sku": "MUG-1"}
-MUTATION = 'mutation { cartAddItem(input: {sku: "MUG-1"}) { errors { reason } } }'
+ADD_ITEM_ROUTE = "/api/actors/{type}/{id}/{command}"
 ADD_ITEM_METHOD = "ecommerce.cart.v1.CartService/AddItem"
-ADD_ITEM_FRAME = b"\0\0\0\0\x07\x0a\x05MUG-1"
+
+
+def add_item_mutation(user: str) -> dict[str, Any]:
+    return {"query": 'mutation { cartAddItem(id: "%s", input: {sku: "MUG-1"}) { errors { reason } } }' % user}
+
+
+def add_item_frame(user: str) -> bytes:
+    message = b"\x0a\x05MUG-1\xca\x3e" + bytes([len(user)]) + user.encode()  # the fields 1 (sku) and 1001 (id)
+    return len(message).to_bytes(5, "big") + message
 
 
 # Each of these adds an item to the user's cart, and returns the response's traceparent if the protocol has one.
 
 def by_rest(node: Node, user: str, traceparent: str) -> str | None:
-    return str(node.request("POST", "/api/cart/items", MUG, user, headers={"traceparent": traceparent}).headers["traceparent"])
+    return str(add_item(node, user, headers={"traceparent": traceparent}).headers["traceparent"])
 
 
 def by_graphql(node: Node, user: str, traceparent: str) -> str | None:
-    return str(node.request("POST", "/api/graphql", {"query": MUTATION}, user, headers={"traceparent": traceparent}).headers["traceparent"])
+    return str(node.request("POST", "/api/graphql", add_item_mutation(user), user, headers={"traceparent": traceparent}).headers["traceparent"])
 
 
 def by_graphql_socket(node: Node, user: str, traceparent: str) -> str | None:
     with closing(WebSocket(node.port, {"X-User-Id": user}, path="/api/graphql")) as connection:
         connection.send({"type": "connection_init"})
         assert connection.next() == {"type": "connection_ack"}
-        connection.ask({"type": "subscribe", "id": "1", "payload": {"query": MUTATION, "extensions": {"traceparent": traceparent}}})
+        connection.ask({"type": "subscribe", "id": "1", "payload": add_item_mutation(user) | {"extensions": {"traceparent": traceparent}}})
     return None
 
 
 def by_grpc(node: Node, user: str, traceparent: str) -> str | None:
     printed = subprocess.run(["curl", "-sSi", "--http2-prior-knowledge", "-H", "Content-Type: application/grpc", "-H", f"X-User-Id: {user}",
                               "-H", f"traceparent: {traceparent}", "--data-binary", "@-", f"http://127.0.0.1:{node.port}/{ADD_ITEM_METHOD}"],
-                             input=ADD_ITEM_FRAME, capture_output=True, check=True, timeout=TIMEOUT_S).stdout
+                             input=add_item_frame(user), capture_output=True, check=True, timeout=TIMEOUT_S).stdout
     return printed.partition(b"traceparent: ")[2].split()[0].decode()
 
 
 def by_grpc_web(node: Node, user: str, traceparent: str) -> str | None:
     headers = {"Content-Type": "application/grpc-web", "traceparent": traceparent}
-    return str(node.request("POST", "/" + ADD_ITEM_METHOD, ADD_ITEM_FRAME, user, headers=headers).headers["traceparent"])
+    return str(node.request("POST", "/" + ADD_ITEM_METHOD, add_item_frame(user), user, headers=headers).headers["traceparent"])
 
 
 def add_item_message(user: str) -> dict[str, Any]:
@@ -90,8 +99,8 @@ class Entry:
 
 GRPC_TAGS = {"rpc.system.name": "grpc", "rpc.method": ADD_ITEM_METHOD, "rpc.status_code": "OK"}
 ENTRIES = {
-    "rest": Entry(by_rest, "SERVER", "POST /api/cart/items",
-                  {"http.request.method": "POST", "http.route": "/api/cart/items", "url.path": "/api/cart/items", "url.scheme": "http",
+    "rest": Entry(by_rest, "SERVER", f"POST {ADD_ITEM_ROUTE}",
+                  {"http.request.method": "POST", "http.route": ADD_ITEM_ROUTE, "url.path": ADD_ITEM_ROUTE, "url.scheme": "http",
                    "http.response.status_code": "200"}),
     "graphql": Entry(by_graphql, "SERVER", "POST /api/graphql", {"graphql.operation.type": "mutation"}),
     "graphql-ws": Entry(by_graphql_socket, "SERVER", "mutation", {"graphql.operation.type": "mutation"}, False),

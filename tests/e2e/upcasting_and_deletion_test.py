@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any
 
 from backup_test import said
-from bv_node import ROOT, Answer, Node, eventually, temporary_folder
+from bv_node import ROOT, Answer, Node, eventually, hosting, temporary_folder
 
 PAGE = (ROOT / "docs/develop/stored-data.md").read_text()
 # Random-looking, so that compression cannot hide them.
@@ -57,7 +57,7 @@ class upcasting_and_deletion_test(unittest.TestCase):
         self.node = self.make_node("node")
 
     def make_node(self, name: str) -> Node:
-        node = Node(self.folder / name, {"BV_LUA_FILES": self.folder / "domain.lua", "BV_NODE_SAMPLE_DATA": "false",
+        node = Node(self.folder / name, {"BV_LUA_FILES": self.folder / "domain.lua", **hosting(),
                                          "BV_RETENTION_WAY_BACK": "1s"})
         self.addCleanup(node.close)
         return node

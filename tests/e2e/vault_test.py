@@ -6,7 +6,7 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 from typing import Any
 
-from bv_node import eventually, temporary_folder
+from bv_node import eventually, hosting, temporary_folder
 from checked import Browser, Checked
 
 PATH = "/v1/secret/data/shop"
@@ -48,7 +48,7 @@ class vault_test(unittest.TestCase):
 
     def start(self, vault: VaultNode, **settings: str) -> None:
         self.node = Checked.at(Path(self.enterContext(temporary_folder())), {
-            "BV_NODE_SAMPLE_DATA": "false", "BV_VAULT_URL": f"http://127.0.0.1:{vault.server_port}",
+            **hosting(), "BV_VAULT_URL": f"http://127.0.0.1:{vault.server_port}",
             "BV_VAULT_TOKEN": "env:TEST_TOKEN", "TEST_TOKEN": "token", "BV_VAULT_REFRESH_S": 1, **settings})
         self.addCleanup(self.node.close)
         self.node.start()

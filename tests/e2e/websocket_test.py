@@ -2,7 +2,8 @@
 import unittest
 from pathlib import Path
 
-from bv_node import Node, binary, eventually, temporary_folder
+from bv_node import FIXTURE, Node, binary, eventually, hosting, needs_apps, temporary_folder
+from carts import cart_path
 from web_socket import Message, WebSocket
 from wires import run
 
@@ -13,7 +14,7 @@ def adding(number: int, owner: str) -> Message:
 
 class websocket_test(unittest.TestCase):
     def start(self, settings: dict[str, object]) -> None:
-        self.node = Node(Path(self.enterContext(temporary_folder())), {"BV_PAYMENTS_APPROVE_PERCENT": 100, **settings})
+        self.node = Node(Path(self.enterContext(temporary_folder())), settings)
         self.addCleanup(self.node.close)
         self.node.start()
 
@@ -22,8 +23,9 @@ class websocket_test(unittest.TestCase):
         self.addCleanup(line.close)
         return line
 
+    @needs_apps
     def test_a_customer_checks_out_and_follows_her_order_with_her_own_scopes(self) -> None:
-        self.start({})
+        self.start(hosting("shop"))
         token = run(binary(), "token", "ann", "cart:manage", "order:write", "order:read", "--seconds", 600).stdout.strip()
         ann = self.connect({"Sec-WebSocket-Protocol": f"bv.v1, bv.bearer.{token}"})
         self.assertEqual(ann.ask(adding(1, "ann"))["events"], ["ecommerce.cart.item_added.v1"])
@@ -34,7 +36,7 @@ class websocket_test(unittest.TestCase):
         self.assertIn("bv_websocket_connections_open 1", self.node.request("GET", "/metrics").body.decode())
 
     def test_who_floods_a_shard_is_refused_and_nobody_else(self) -> None:
-        self.start({"BV_RUNTIME_IN_FLIGHT_PER_SHARD_MAX": 16, "BV_CLUSTER_SHARDS": 1})
+        self.start(FIXTURE | {"BV_RUNTIME_IN_FLIGHT_PER_SHARD_MAX": 16, "BV_CLUSTER_SHARDS": 1})
         noisy = [self.connect({"X-User-Id": "noisy"}) for _ in range(4)]
         refusals: list[str] = []
 
@@ -43,7 +45,7 @@ class websocket_test(unittest.TestCase):
                 for number in range(100):
                     line.send({"type": "command", "id": number, "entity": "cart/noisy", "command": {"clear": {}}, "key": f"{len(refusals)}-{id(line)}-{number}"})
             for user in ("ann", "boss"):
-                self.assertEqual(self.node.request("DELETE", "/api/cart", user=user).status, 200)
+                self.assertEqual(self.node.request("POST", cart_path(user) + "/clear", user=user).status, 200)
             self.assertEqual(self.node.request("GET", "/readyz").status, 200)
             refusals.extend(told["problem"]["detail"] for line in noisy for _ in range(100) if "problem" in (told := line.next()))
             return refusals
@@ -52,7 +54,7 @@ class websocket_test(unittest.TestCase):
         self.assertEqual(set(refusals), {"too many requests from noisy are in flight; nothing was done"})
 
     def test_a_node_that_stops_answers_what_it_has_taken_and_says_when_to_come_back(self) -> None:
-        self.start({})
+        self.start(FIXTURE)
         ann = self.connect({"X-User-Id": "ann"})
         for number in range(100):
             ann.send(adding(number, f"owner-{number}"))

@@ -9,7 +9,8 @@ import unittest
 import uuid
 from pathlib import Path
 
-from bv_node import Node, binary, eventually, long_only, temporary_folder
+from bv_node import FIXTURE, Node, binary, eventually, hosting, long_only, temporary_folder
+from carts import add_item
 from cluster import admin
 from mock_service import Request, Response
 from ports import free_ports
@@ -45,7 +46,7 @@ class ExportTest(unittest.TestCase):
 
     def start_node(self, **settings: object) -> Node:
         """It records only the traces that a test marks as sampled."""
-        node = Node(self.folder, {"BV_NODE_SAMPLE_DATA": "false", "BV_TRACING_INTERVAL_MS": 20, "BV_TRACING_SAMPLE_RATIO": 0, **settings})
+        node = Node(self.folder, {**FIXTURE, "BV_TRACING_INTERVAL_MS": 20, "BV_TRACING_SAMPLE_RATIO": 0, **settings})
         self.addCleanup(node.close)
         node.start()
         return node
@@ -53,8 +54,7 @@ class ExportTest(unittest.TestCase):
     def send_command(self, node: Node, flags: str = "01") -> str:
         """Returns the trace ID."""
         trace_id = uuid.uuid4().hex
-        response = node.request("POST", "/api/wallets", {"currency": "USD"}, f"user-{trace_id}",
-                                headers={"traceparent": f"00-{trace_id}-{PARENT_ID}-{flags}", "X-Correlation-Id": "visit-1"})
+        response = add_item(node, "ann", headers={"traceparent": f"00-{trace_id}-{PARENT_ID}-{flags}", "X-Correlation-Id": "visit-1"})
         self.assertTrue(response.ok, response.body)
         return trace_id
 
@@ -132,7 +132,7 @@ class ExportTest(unittest.TestCase):
 
     def test_a_config_check_warns_of_ignored_variables(self) -> None:
         result = subprocess.run([binary(), "node", "--check"], capture_output=True, text=True, timeout=60, cwd=self.folder,
-                                env=Node(self.folder).environment() | {"OTEL_TRACES_SAMPLER": "sometimes"})
+                                env=Node(self.folder, hosting()).environment() | {"OTEL_TRACES_SAMPLER": "sometimes"})
         self.assertEqual(result.returncode, 0, result.stderr)
         self.assertIn("warning: ignoring OTEL_TRACES_SAMPLER: it must be", result.stderr)
 
@@ -188,7 +188,7 @@ class ExportTest(unittest.TestCase):
         self.assertIn(PARENT_ID, [span.get("parentId") for span in collector.spans(sampled)])
         self.assertEqual(collector.spans(unsampled), [])
         lines = [json.loads(line) for line in node.log.splitlines() if f'"trace_id":"{sampled}"' in line]
-        self.assertIn(("/api/wallets", "visit-1"), [(line.get("path"), line.get("correlation_id")) for line in lines])
+        self.assertIn(("/api/actors/cart/ann/addItem", "visit-1"), [(line.get("path"), line.get("correlation_id")) for line in lines])
 
 
 if __name__ == "__main__":

@@ -7,12 +7,12 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 
-from bv_node import Node, earlier_binary, eventually, temporary_folder
+from bv_node import FIXTURE, Node, earlier_binary, eventually, temporary_folder
 from cluster import Cluster
 from mqtt_client import Client
 from mqtt_packets import V5, Packet
 
-MQTT = {"BV_MQTT_ENABLED": "true", "BV_NODE_SAMPLE_DATA": "false"}
+MQTT = FIXTURE | {"BV_MQTT_ENABLED": "true"}
 HOUR_S = 3600
 markers = itertools.count()
 cluster_start = threading.Lock()  # concurrent tests would otherwise start more nodes at once than two cores can in time

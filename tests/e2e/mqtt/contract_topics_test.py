@@ -111,10 +111,10 @@ class contract_topics_test(BrokerCase):
         self.assertEqual(self.version_of("once"), '"4"')
 
     def test_a_rejected_qos_2_command_succeeds_once_its_cause_is_gone(self) -> None:
-        client, release = self.client(user="late"), ("$bv/commands/account/late/release", '{"holdId": "h"}', 2)
-        self.assertIn("account_unknown", client.publish(*release).properties["reason_string"])
-        self.assertEqual(client.publish("$bv/commands/account/late/open", '{"currency": "USD"}').code, 0)
-        self.assertEqual(client.publish(*release).code, 0)
+        client, update = self.client(user="late"), ("$bv/commands/product/late/update", '{"name": "A"}', 2)
+        self.assertIn("product_unknown", client.publish(*update).properties["reason_string"])
+        self.assertEqual(client.publish("$bv/commands/product/late/create", product("late")).code, 0)
+        self.assertEqual(client.publish(*update).code, 0)
 
     def test_responses_that_wait_for_the_window_do_not_block_acknowledgements(self) -> None:
         client = self.subscriber(RESPONSES, receive_maximum=1)
@@ -211,10 +211,11 @@ class contract_topics_test(BrokerCase):
         eventually("the place is free", lambda: client.subscribe("$bv/events/cart/#") == [1])
 
     def test_wildcard_characters_of_an_id_are_escaped(self) -> None:
-        client = self.subscriber("$bv/events/account/ada%2Bshop%232/#", user="ada+shop#2")
-        self.assertEqual(client.publish("$bv/commands/account/ada%2Bshop%232/open", '{"currency": "USD"}').code, 0)
+        client = self.subscriber("$bv/events/product/ada%2Bshop%232/#", user="ada+shop#2")
+        self.assertEqual(client.publish("$bv/commands/product/ada%2Bshop%232/create", product("escaped")).code, 0)
         event = client.receive()
-        self.assertEqual((event.topic, json.loads(event.payload)["partitionKey"]), ("$bv/events/account/ada%2Bshop%232/opened", "account/ada+shop#2"))
+        self.assertEqual((event.topic, json.loads(event.payload)["partitionKey"]),
+                         ("$bv/events/product/ada%2Bshop%232/created", "product/ada+shop#2"))
 
     def test_other_protocols_publish_with_a_command(self) -> None:
         live = self.subscriber("hall/#", options=2)

@@ -4,7 +4,7 @@ import subprocess
 import unittest
 
 from broker_case import MQTT, BrokerCase, metric, numbers, pending, receive_texts, texts
-from bv_node import Node, binary, eventually
+from bv_node import Node, binary, eventually, hosting
 from mqtt_client import Closed, WebSocketClient
 from mqtt_packets import V5, V311, Type, Will, ack_packet, connect_packet, frame, prefixed, publish_packet, subscribe_packet, variable
 
@@ -260,7 +260,7 @@ class config_test(BrokerCase):
             self.assertIn(expected, node.log)
 
     def test_the_broker_is_off_by_default(self) -> None:
-        node = Node(self.folder(), {"BV_NODE_SAMPLE_DATA": "false"})
+        node = Node(self.folder(), hosting())
         self.addCleanup(node.close)
         node.start()
         self.assertIsNone(node.log_line("serving MQTT"))

@@ -7,7 +7,7 @@ from pathlib import Path
 from typing import Any
 
 from broker_case import MQTT, BrokerCase, pending, texts
-from bv_node import START_TIMEOUT_S, binary, eventually, temporary_folder
+from bv_node import IS_BARE, START_TIMEOUT_S, binary, eventually, hosting, needs_apps, temporary_folder
 from checked import Checked, bearer
 from cluster import admin
 from mqtt_client import Closed, WebSocketClient
@@ -34,7 +34,7 @@ class jwt_test(BrokerCase):
         folder = Path(cls.enterClassContext(temporary_folder()))
         (folder / "mqtt.cedar").write_text(POLICIES)
         settings = {"BV_ACCESS_POLICIES": folder / "mqtt.cedar", "BV_ACCESS_ROLES": MEMBER, "BV_ACCESS_TENANTS": "acme,unused"}
-        cls.node = Checked.at(folder, MQTT | settings)
+        cls.node = Checked.at(folder, MQTT | settings | ({} if IS_BARE else hosting("devices")))
         cls.addClassCleanup(cls.node.close)
         cls.node.start()
         cls.keys = {name: cls.node.key(name, "--role", role) for name, role in (("root", "admin"), ("ann", "member"), ("bob", "member"))}
@@ -78,6 +78,7 @@ class jwt_test(BrokerCase):
         self.assertEqual(self.open().connect(password=self.keys["ann"], will=Will("users/bob/status")).code, 0x87)
         self.client(password=self.keys["ann"], will=Will("users/ann/status")).disconnect()
 
+    @needs_apps
     def test_a_device_has_its_own_topics_and_its_own_client_id(self) -> None:
         root = bearer(self.keys["root"])
         self.assertTrue(self.node.request("PUT", "/api/bv/devices/lamp", {"name": "Lamp"}, headers=root).ok)
@@ -140,6 +141,7 @@ class jwt_test(BrokerCase):
         self.assertEqual(client.publish(update, '{"name": "B"}', 2, packet_id=2000, duplicate=True).code, 0)
         self.assertEqual(self.product_version("full"), 4)
 
+    @needs_apps
     def test_a_gateway_has_no_quota(self) -> None:
         gateway = self.client(password=self.node.key("zigbee", "--role", "device_gateway"))
         self.assertEqual([gateway.publish("bridge/devices", payload, retain=True).code for payload in ("x" * 200_000, "")], [0, 0])
@@ -177,7 +179,7 @@ class jwt_test(BrokerCase):
             greedy.publish(f"users/greedy/{number}", retain=True)
 
     def test_rate_limits_count_requests_but_not_messages(self) -> None:
-        self.node = node = Checked.at(self.folder(), MQTT | {"BV_RATES_COMMANDS_PER_PRINCIPAL": 3, "BV_ACCESS_ROLES": MEMBER + " cart:manage"})
+        self.node = node = Checked.at(self.folder(), MQTT | {"BV_RATES_COMMANDS_PER_PRINCIPAL": 3, "BV_ACCESS_ROLES": MEMBER + " cart:write"})
         self.addCleanup(node.close)
         node.start()
         client = self.client(password=node.key("ann", "--role", "member"))
@@ -247,10 +249,14 @@ class dev_test(BrokerCase):
     def setUpClass(cls) -> None:
         cls.start_shared_node(BV_HTTP_CORS_ORIGINS="https://app.example")
 
-    def test_the_user_name_is_the_principal_and_a_development_token_restricts_it(self) -> None:
+    @needs_apps
+    def test_the_user_name_is_the_principal(self) -> None:
+        self.start_own_node(**hosting("wallet"))
         ann = self.client(user="ann", password="ignored")
         codes = [ann.publish(f"$bv/commands/account/{owner}/open", '{"currency": "USD"}').code for owner in ("ann", "bob")]
         self.assertEqual(codes, [0, 0x87])
+
+    def test_a_development_token_restricts_its_user(self) -> None:
         token = subprocess.run([binary(), "token", "ann", "mqtt:connect", "mqtt:subscribe"], capture_output=True, text=True, check=True).stdout
         restricted = self.client(password=token.strip())
         self.assertEqual([*restricted.subscribe("users/ann/#", "#"), restricted.publish("users/ann/a").code], [1, 0x87, 0x87])

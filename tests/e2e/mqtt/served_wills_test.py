@@ -2,14 +2,14 @@
 import unittest
 
 from broker_case import BrokerCase
-from bv_node import eventually
+from bv_node import eventually, hosting
 from mqtt_client import Client
 from mqtt_packets import V311, Will
 
 
 class served_wills_test(BrokerCase):
     def setUp(self) -> None:
-        self.start_own_node(BV_INGESTION_PROFILES="tasmota")
+        self.start_own_node(**hosting("devices"), BV_INGESTION_PROFILES="tasmota")
 
     def plug(self) -> Client:
         client = self.client("plug", V311, will=Will("tele/plug/LWT", b"Offline"))

@@ -7,6 +7,7 @@ from pathlib import Path
 
 from broker_case import MQTT, BrokerCase, metric, pending, start_cluster, texts
 from bv_node import Node, eventually, suspend, temporary_folder
+from carts import add_item
 from checked import Checked
 from mqtt_client import Client
 from mqtt_packets import V311, Type, Will, connect_packet
@@ -140,7 +141,7 @@ class timers_test(BrokerCase):
     def test_connections_are_rejected_while_a_node_has_release_0_2(self) -> None:
         self.node = start_cluster(self, upgraded=False).nodes["a"]
         self.assertEqual(self.open().connect().code, 0x88)
-        self.assertTrue(self.node.request("POST", "/api/wallets", {"currency": "USD"}, "ann").ok, "the node has a majority")
+        self.assertTrue(add_item(self.node, "ann").ok, "the node has a majority")
 
     def try_to_connect(self) -> Client | None:
         client = self.open()

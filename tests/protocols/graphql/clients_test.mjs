@@ -3,10 +3,11 @@
 // covers: protocols/graphql/run/errors.cpp, protocols/http/typed/*.cpp, base/schema/foreign/*.cpp
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { everything, examplesAt, metric, require, rest, startMirror, startShop } from "../http/typed/servers.mjs";
+import { everything, examplesAt, isBare, metric, require, rest, startFixture, startMirror, startShop, testWithApps } from "../http/typed/servers.mjs";
 import { ask, codeOf, data, graphql, post, schemaOf } from "./client.mjs";
 
-const node = await startShop(), mirror = await startMirror();
+// The schema and the manual are checked for all contracts that the program has.
+const node = await (isBare ? startFixture() : startShop()), mirror = await startMirror();
 const as = (user) => ({ "x-user-id": user });
 
 test("graphql-http's audit has no error, warning or notice", async () => {
@@ -15,7 +16,7 @@ test("graphql-http's audit has no error, warning or notice", async () => {
   assert.deepEqual(results.filter((one) => one.status !== "ok").map((one) => `${one.name}: ${one.reason}`), []);
 });
 
-for (const [name, server] of Object.entries({ "the shop": node, "awkward contracts": mirror })) {
+for (const [name, server] of Object.entries({ "the node": node, "awkward contracts": mirror })) {
   test(`the schema of ${name} is valid, and its text says what introspection says`, async () => {
     const told = await schemaOf(server), written = graphql.buildSchema(await (await fetch(`${server.url}/docs/schema.graphql`)).text());
     assert.deepEqual(graphql.validateSchema(told), []);
@@ -42,7 +43,7 @@ test("the manual has an example of each operation, and each runs", async () => {
   }
 });
 
-test("mutations run in order; each payload has its own moment, and a rejection is data", async () => {
+testWithApps("mutations run in order; each payload has its own moment, and a rejection is data", async () => {
   const told = await ask(node, `mutation {
     one: cartAddItem(input: {sku: "MUG-1"}) { ...Told }
     unknown: cartAddItem(input: {sku: "NONE"}) { ...Told }
@@ -61,14 +62,14 @@ test("mutations run in order; each payload has its own moment, and a rejection i
 });
 
 test("a key is the same key in REST; one of the whole request counts for each field by its name", async () => {
-  assert.ok((await rest(node, "POST", "/api/cart/items", { sku: "MUG-1" }, { ...as("cy"), "idempotency-key": "k" })).ok);
-  assert.deepEqual(await data(node, `mutation { cartAddItem(input: {sku: "MUG-1"}, idempotencyKey: "k") { version replayed } }`, {}, as("cy")),
+  assert.ok((await rest(node, "POST", "/api/actors/cart/cy/addItem", { sku: "MUG-1" }, { ...as("cy"), "idempotency-key": "k" })).ok);
+  assert.deepEqual(await data(node, `mutation { cartAddItem(id: "cy", input: {sku: "MUG-1"}, idempotencyKey: "k") { version replayed } }`, {}, as("cy")),
     { cartAddItem: { version: 1, replayed: true } });
-  const twice = `mutation { a: cartAddItem(input: {sku: "MUG-1"}) { version } b: cartAddItem(input: {sku: "MUG-1"}) { version } }`;
+  const twice = `mutation { a: cartAddItem(id: "cy", input: {sku: "MUG-1"}) { version } b: cartAddItem(id: "cy", input: {sku: "MUG-1"}) { version } }`;
   for (const _ of [1, 2]) assert.deepEqual(await data(node, twice, {}, { ...as("cy"), "idempotency-key": "j" }), { a: { version: 2 }, b: { version: 3 } });
 });
 
-test("a checkout is waited for, its order leads on, its trace is in its events, and it is in the list at once", async () => {
+testWithApps("a checkout is waited for, its order leads on, its trace is in its events, and it is in the list at once", async () => {
   const trace = "4bf92f3577b34da6a3ce929d0e0e4736", headers = { ...as("dee"), traceparent: `00-${trace}-00f067aa0ba902b7-01` };
   const answer = await post(node, { query: `mutation { cartAddItem(input: {sku: "MUG-1"}) { version }
     cartCheckout(waitSeconds: 20) { orderId finished order { payment { order { id } } lines { inventory { product { sku } } } } } }` }, headers);
@@ -79,7 +80,7 @@ test("a checkout is waited for, its order leads on, its trace is in its events, 
   assert.deepEqual(seen, { myOrders: { nodes: [{ id: orderId }] }, orderHistory: [{ traceId: trace, event: { __typename: "OrderPlaced" } }], none: null });
 });
 
-test("a connection goes on behind any row, also when rows before it have come and gone", async () => {
+testWithApps("a connection goes on behind any row, also when rows before it have come and gone", async () => {
   const page = async (first, after) => (await data(node, `query ($first: Int, $after: String) { searchProducts(category: "paged", first: $first, after: $after) {
     edges { cursor node { name } } nodes { name } pageInfo { hasNextPage hasPreviousPage endCursor } } }`, { first, after })).searchProducts;
   const create = async (name) => (await data(node, `mutation ($input: ProductCreateInput!) { productCreate(input: $input) { id } }`,
@@ -127,8 +128,8 @@ test("a contract keeps the names that it has chosen", async () => {
 });
 
 test("operations are counted by their fields, whatever a client calls them", async () => {
-  const count = () => Promise.all(["total", "refused_total"].map((what) => metric(node, `graphql_operations_${what}{operation="Query.listStock"}`)));
+  const count = () => Promise.all(["total", "refused_total"].map((what) => metric(node, `graphql_operations_${what}{operation="Query.searchProducts"}`)));
   const [calls, refused] = await count();
-  await ask(node, "query Mine { a: listStock { lag } b: listStock(first: 0) { lag } }");
+  await ask(node, "query Mine { a: searchProducts { lag } b: searchProducts(first: 0) { lag } }");
   assert.deepEqual(await count(), [calls + 2, refused + 1]);
 });

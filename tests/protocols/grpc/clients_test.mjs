@@ -2,15 +2,15 @@
 // covers: protocols/grpc/contract_methods.cpp, protocols/grpc/events.cpp, protocols/grpc/health.cpp, protocols/grpc/reflection.cpp, protocols/grpc/service.cpp, protocols/grpc/protocol.cpp
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { eventually, makeBulkyEvents, metric, put, rest, startShop } from "../http/typed/servers.mjs";
+import { eventually, isBare, makeBulkyEvents, metric, put, rest, startFixture, startShop, testWithApps } from "../http/typed/servers.mjs";
 import { bareLine, buf, call, clientOf, frame, grpc, heard, metadata, packagesOf, protos } from "./client.mjs";
 
-const page = "https://shop.example", node = await startShop({ BV_HTTP_CORS_ORIGINS: page });
-const { ecommerce, bitvelocity } = packagesOf(protos("shop")), { CartService } = ecommerce.cart.v1;
+const page = "https://shop.example", node = await (isBare ? startFixture : startShop)({ BV_HTTP_CORS_ORIGINS: page });
+const { ecommerce, bitvelocity } = packagesOf(protos("shop", ...(isBare ? ["--connect", node.socket] : []))), { CartService } = ecommerce.cart.v1;
 const carts = clientOf(CartService, node), as = (user, more) => ({ "x-user-id": user, ...more });
 const curl = (method, request, ...words) => buf("curl", "--protocol", "grpc", "--http2-prior-knowledge", "-H", "X-User-Id: ada", "-d", JSON.stringify(request), ...words, `${node.url}/${method}`);
 
-test("a command, its retry on another wire, its version, and its state", async () => {
+testWithApps("a command, its retry on another wire, its version, and its state", async () => {
   const request = { sku: "MUG-1", requestId: "k" };
   assert.deepEqual(await call(carts, "addItem", request, as("bea")), { id: "bea", version: 1, events: ["ecommerce.cart.item_added.v1"], replayed: false });
   assert.equal((await rest(node, "POST", "/api/cart/items", { sku: "MUG-1" }, as("bea", { "idempotency-key": "k" }))).headers.get("idempotent-replayed"), "true");
@@ -25,7 +25,7 @@ test("a command, its retry on another wire, its version, and its state", async (
   assert.equal(await metric(node, 'grpc_operations_refused_total{operation="ecommerce.cart.v1.CartService/AddItem"}'), 3);
 });
 
-test("a checkout is waited for, has its caller's trace, and is in the list at once", async () => {
+testWithApps("a checkout is waited for, has its caller's trace, and is in the list at once", async () => {
   const trace = "4bf92f3577b34da6a3ce929d0e0e4736", orders = clientOf(ecommerce.order.v1.OrderService, node);
   await call(carts, "addItem", { sku: "MUG-1" }, as("cy"));
   const { orderId, finished, location } = await call(carts, "checkout", { waitSeconds: 20 }, as("cy", { traceparent: `00-${trace}-00f067aa0ba902b7-01` }));
@@ -36,7 +36,7 @@ test("a checkout is waited for, has its caller's trace, and is in the list at on
   assert.equal((await call(orders, "getState", { id: "none" })).code, grpc.status.NOT_FOUND);
 });
 
-test("buf curl lists and calls by both versions of reflection, and reads the details of an error", async () => {
+testWithApps("buf curl lists and calls by both versions of reflection, and reads the details of an error", async () => {
   for (const version of ["grpc-v1", "grpc-v1alpha"]) {
     const listed = await buf("curl", "--protocol", "grpc", "--http2-prior-knowledge", "--reflect-protocol", version, "--list-methods", node.url);
     for (const name of ["ecommerce.inventory.v1.InventoryService/ReserveStock", "grpc.health.v1.Health/Watch", "bitvelocity.v1.Events/Stream"])
@@ -52,10 +52,22 @@ test("buf curl lists and calls by both versions of reflection, and reads the det
   assert.deepEqual([code, await read(details[0]), await read(details[1])], ["invalid_argument", { reason: "pattern_mismatch" }, { fieldViolations: [{ field: "reservation_id" }] }]);
 });
 
+test("a command by reflection, and the state, history and query that show it", async () => {
+  const create = "ecommerce.product.v1.ProductService/Create", products = clientOf(ecommerce.product.v1.ProductService, node);
+  const lamp = { id: "lamp", sku: "GRPC-1", name: "Lamp", category: "light", price: { minor: 1, currency: "USD" } };
+  assert.equal(JSON.parse((await curl(create, { ...lamp, name: "" })).stderr).code, "invalid_argument");
+  const { id } = JSON.parse((await curl(create, lamp)).stdout);
+  assert.deepEqual((await call(products, "getState", { id })).state.price, lamp.price);
+  assert.deepEqual((await call(products, "listEvents", { id })).items.map((item) => item.created.sku), [lamp.sku]);
+  const { items } = await call(clientOf(bitvelocity.product_search.v1.ProductSearchService, node), "searchProducts", { limit: 100 });
+  assert.ok(items.some((item) => item.id === id));
+});
+
 test("gRPC-Web: buf curl speaks it, and so can a page of another origin, in bytes or in text", async () => {
   const web = (request) => buf("curl", "--protocol", "grpcweb", "--schema", "shop", "-H", "X-User-Id: dee", "-d", request, `${node.url}/ecommerce.cart.v1.CartService/AddItem`);
-  assert.equal(JSON.parse((await web('{"sku": "MUG-1"}')).stdout).version, "1");
-  assert.equal(JSON.parse((await web('{"sku": "NONE"}')).stderr).code, "not_found");
+  assert.equal(JSON.parse((await web('{"id": "dee", "sku": "MUG-1"}')).stdout).version, "1");
+  // Every rejection in Lua is a conflict.
+  assert.equal(JSON.parse((await web('{"id": "dee", "sku": "NONE"}')).stderr).code, isBare ? "failed_precondition" : "not_found");
   const { StreamEvents } = CartService.service, url = node.url + StreamEvents.path;
   const asked = await fetch(url, { method: "OPTIONS", headers: { origin: page, "access-control-request-method": "POST", "access-control-request-headers": "x-grpc-web" } });
   assert.match(asked.headers.get("access-control-allow-headers"), /x-grpc-web/);
@@ -87,7 +99,7 @@ test("typed and general streams go on after a stop and a kill; health tells of t
   followers.forEach(follow);
   await eventually("each has a cursor before any event", () => followers.every((one) => one.after));
   for (const [round, signal] of ["SIGTERM", "SIGKILL", null].entries()) {
-    for (const user of ["eve", "fay", "eve"]) assert.ok((await rest(node, "POST", "/api/cart/items", { sku: "MUG-1" }, as(user))).ok);
+    for (const user of ["eve", "fay", "eve"]) assert.ok((await rest(node, "POST", `/api/actors/cart/${user}/addItem`, { sku: "MUG-1" }, as(user))).ok);
     await eventually("they are heard", () => followers.every((one) => one.items.length >= 2 * round + 2));
     if (signal) await node.restart(signal);
   }
@@ -98,7 +110,7 @@ test("typed and general streams go on after a stop and a kill; health tells of t
   assert.equal((await watched[0].ended).metadata.get("bv-code")[0], "stream_ended");
 });
 
-test("streams that nobody reads hold little, and miss nothing once they are read", { skip: !!(process.env.ASAN_OPTIONS ?? process.env.TSAN_OPTIONS) && "sanitizers keep what is freed" }, async () => {
+testWithApps("streams that nobody reads hold little, and miss nothing once they are read", { skip: !!(process.env.ASAN_OPTIONS ?? process.env.TSAN_OPTIONS) && "sanitizers keep what is freed" }, async () => {
   const count = 1000, { StreamEvents } = ecommerce.product.v1.ProductService.service, line = bareLine(node), before = node.residentBytes();
   let deaf, slow;
   await makeBulkyEvents(node, count, (id) => {

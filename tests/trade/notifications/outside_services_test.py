@@ -9,7 +9,8 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 from typing import Any
 
-from bv_node import Node, binary, eventually, temporary_folder
+from bv_node import FIXTURE, Node, binary, eventually, hosting, needs_apps, temporary_folder
+from carts import add_item, cart_path
 from checked import Checked
 from receivers import MailServer, PushService
 
@@ -55,8 +56,8 @@ class outside_services_test(unittest.TestCase):
         for close in (self.mails.close, self.pushes.close, self.proxy.shutdown):
             self.addCleanup(close)
 
-    def start(self, **settings: object) -> None:
-        self.node = Node(self.folder, {"BV_MAIL_SMTP": self.mails.url, "BV_PAYMENTS_APPROVE_PERCENT": 100, **self.pushes.settings, **settings})
+    def start(self, domain: dict[str, str] = FIXTURE, **settings: object) -> None:
+        self.node = Node(self.folder, {"BV_MAIL_SMTP": self.mails.url, **domain, **self.pushes.settings, **settings})
         self.addCleanup(self.node.close)
         self.node.start()
 
@@ -65,8 +66,8 @@ class outside_services_test(unittest.TestCase):
         if endpoint:
             device = {**self.pushes.subscription(""), "endpoint": endpoint}
             self.assertTrue(self.node.request("POST", "/api/me/notifications/devices", device, user).ok)
-        self.assertTrue(self.node.request("POST", "/api/cart/items", {"sku": "MUG-1"}, user).ok)
-        self.assertTrue(self.node.request("POST", "/api/orders", {"email": f"{user}@example.com"}, user).ok)
+        self.assertTrue(add_item(self.node, user).ok)
+        self.assertTrue(self.node.request("POST", cart_path(user) + "/checkout", {"orderId": user, "email": f"{user}@example.com"}, user).ok)
 
         def written() -> list[str]:
             return [row["id"] for row in self.node.request("GET", "/api/outbox").json["items"] if row["recipient"] == user]
@@ -127,18 +128,19 @@ class outside_services_test(unittest.TestCase):
         self.assert_outcome(self.letter_after_order("ann", f"https://localhost:{self.port}/private"), "failed", "address_refused")
         self.assertEqual(self.proxy.targets, [])
 
+    @needs_apps
     def test_the_payment_provider_is_reached_through_the_proxy(self) -> None:
         (self.folder / "stripe.key").write_text("sk_test_1")
         secret = f"file:{self.folder / 'stripe.key'}"
-        self.start(BV_OUTBOUND_PROXY=self.proxy.url, BV_STRIPE_ENABLED="true", BV_STRIPE_URL=f"http://localhost:{self.port}", BV_STRIPE_KEY=secret,
-                   BV_STRIPE_WEBHOOK_SECRET=secret)
-        self.assertTrue(self.node.request("POST", "/api/cart/items", {"sku": "MUG-1"}, "ann").ok)
+        self.start(hosting("shop"), BV_OUTBOUND_PROXY=self.proxy.url, BV_STRIPE_ENABLED="true", BV_STRIPE_URL=f"http://localhost:{self.port}",
+                   BV_STRIPE_KEY=secret, BV_STRIPE_WEBHOOK_SECRET=secret)
+        self.assertTrue(add_item(self.node, "ann").ok)
         self.assertTrue(self.node.request("POST", "/api/orders", {"payWith": {"provider": "card", "token": "pm_card_visa"}}, "ann").ok)
         eventually("the proxy is asked", lambda: f"localhost:{self.port}" in self.proxy.targets, 60)
         self.assertEqual(self.pushes.got, [])
 
     def test_an_identity_provider_is_reached_through_the_proxy(self) -> None:
-        node = Checked.at(self.folder, {"BV_OUTBOUND_PROXY": self.proxy.url, "BV_NODE_SAMPLE_DATA": "false",
+        node = Checked.at(self.folder, {"BV_OUTBOUND_PROXY": self.proxy.url, **hosting(),
                                         "BV_ACCESS_ISSUERS": f"corp http://localhost:{self.port} audience=shop"})
         self.addCleanup(node.close)
         node.start()

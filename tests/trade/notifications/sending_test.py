@@ -3,7 +3,8 @@
 import unittest
 from pathlib import Path
 
-from bv_node import Answer, Node, eventually, temporary_folder
+from bv_node import FIXTURE, Answer, Node, eventually, temporary_folder
+from carts import cart_path
 from cluster import Cluster
 from receivers import MailServer, PushService
 
@@ -35,19 +36,20 @@ def post_with_retries(node: Node, path: str, body: object, user: str) -> Answer:
 class sending_test(unittest.TestCase):
     def test_the_others_send_what_a_dead_node_has_left(self) -> None:
         folder = Path(self.enterContext(temporary_folder()))
-        pushes, cluster = PushService(folder), Cluster(folder, shards=6)
+        pushes, cluster = PushService(folder), Cluster(folder, shards=6, settings=FIXTURE)
         servers = {name: MailServer() for name in cluster.nodes}  # one each: so it shows who has sent a mail
         for close in (*(one.close for one in servers.values()), pushes.close, cluster.close):
             self.addCleanup(close)
         for name, node in cluster.nodes.items():
-            node.settings |= {"BV_MAIL_SMTP": servers[name].url, "BV_PAYMENTS_APPROVE_PERCENT": 100, **pushes.settings}
+            node.settings |= {"BV_MAIL_SMTP": servers[name].url, **pushes.settings}
         cluster.start()
         eventually("each node leads two shards", lambda: sorted(cluster.leaders("b")) == sorted(2 * list(cluster.nodes)), 60)
         doomed, survivor = "a", cluster.nodes["b"]
 
         def buy(who: str) -> None:
-            for path, body in (("/api/me/notifications/devices", pushes.subscription("/" + who)), ("/api/cart/items", {"sku": "MUG-1"}),
-                               ("/api/orders", {"email": f"{who}@example.com"})):
+            for path, body in (("/api/me/notifications/devices", pushes.subscription("/" + who)),
+                               (cart_path(who) + "/addItem", {"sku": "MUG-1"}),
+                               (cart_path(who) + "/checkout", {"orderId": who, "email": f"{who}@example.com"})):
                 response = post_with_retries(survivor, path, body, who)
                 self.assertTrue(response.ok, f"{path}: {response}")
 

@@ -108,5 +108,5 @@ def open_wallet(node: Node, user: str, headers: dict[str, str] | None = None) ->
 
 def add_item(node: Node, user: str) -> None:
     """One event of cart/USER."""
-    added = node.request("POST", "/api/cart/items", {"sku": "MUG-1"}, user)
+    added = node.request("POST", f"/api/actors/cart/{user}/addItem", {"sku": "MUG-1"}, user)
     assert added.ok, added.body

@@ -4,7 +4,7 @@ import threading
 import unittest
 from pathlib import Path
 
-from bv_node import Node, eventually, temporary_folder
+from bv_node import FIXTURE, Node, eventually, temporary_folder
 from cluster import Cluster
 from receiver import AT_HOME, TAKEN, Endpoint, Receiver, add_item
 
@@ -18,7 +18,7 @@ class survival_test(unittest.TestCase):
         self.addCleanup(self.far.close)
 
     def node(self, **settings: str) -> Node:
-        made = Node(self.folder, AT_HOME | settings)
+        made = Node(self.folder, FIXTURE | AT_HOME | settings)
         self.addCleanup(made.close)
         made.start()
         return made
@@ -70,7 +70,7 @@ class survival_test(unittest.TestCase):
         eventually("what is kept arrives", lambda: "cart/late" in self.far.versions())
 
     def test_another_node_goes_on_when_the_one_that_sends_is_killed(self) -> None:
-        cluster = Cluster(self.folder, shards=4)
+        cluster = Cluster(self.folder, shards=4, settings=FIXTURE)
         self.addCleanup(cluster.close)
         for node in cluster.nodes.values():
             node.settings |= AT_HOME

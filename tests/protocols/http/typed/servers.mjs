@@ -7,9 +7,9 @@ import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { basename, dirname, join, resolve } from "node:path";
 import { createInterface } from "node:readline";
-import { after } from "node:test";
+import { after, test } from "node:test";
 import { fileURLToPath } from "node:url";
-import { eventually, modules, startNode } from "../../access/clients/node.mjs";
+import { devMode, eventually, modules, startNode } from "../../access/clients/node.mjs";
 
 export { eventually, modules, program, serve, startBrowser, startNode } from "../../access/clients/node.mjs";
 export const require = createRequire(join(modules, "any.js"));
@@ -29,10 +29,17 @@ export const rest = (server, method, path, body, headers = {}) => fetch(server.u
   method, body: body && JSON.stringify(body), headers: { "content-type": "application/json", "x-user-id": "ada", ...headers },
 });
 
+/** Whether the program was built without some application. */
+export const isBare = Boolean(process.env.BV_BARE);
+/** Like `test`, but omitted when the program lacks applications. */
+export const testWithApps = isBare ? () => {} : test;
+
+/** A bare node with the fixture domain. */
+export const startFixture = (settings = {}) => startNode({ ...devMode, BV_NODE_APPS: "none", BV_LUA_FILES: join(root, "tests/fixture/fixture.lua"),
+  BV_PAYMENTS_APPROVE_PERCENT: undefined, ...settings });
+
 export async function startShop(settings = {}) {
-  const node = await startNode({ BV_AUTH_MODE: "dev", BV_ACCESS_URL: undefined, BV_ACCESS_KEY_FILE: undefined, BV_ACCESS_TENANTS: undefined,
-    BV_NODE_SAMPLE_DATA: "true", ...settings });
-  await eventually("the sample data is there", () => node.log().includes("sample data is there"));
+  const node = await startNode({ ...devMode, BV_NODE_SAMPLE_DATA: "true", ...settings });
   await eventually("it is on the shelves", async () => (await (await rest(node, "GET", "/api/inventory?limit=200")).json()).items.some((one) => one.sku === "MUG-1" && one.onSale && one.available > 0));
   return node;
 }

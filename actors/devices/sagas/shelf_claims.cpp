@@ -117,6 +117,7 @@ class shelf_claims final : public runtime::event_handler {
  public:
   std::string name() const override { return "bv_shelf_claims"; }
   bool replays_history() const override { return false; }
+  runtime::follow_rules rules() const override { return {.catches_up = true}; }
   std::vector<runtime::event_interest> interests() const override {
     return {runtime::interest_in<order::contract, order::shipped, order::cancelled, order::refunded,
                                  order::goods_returned, order::parcel_sent>()};

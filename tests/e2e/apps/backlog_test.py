@@ -65,6 +65,23 @@ class backlog_test(AppCase):
         eventually("the sale has begun", lambda: b"running" in node.request("GET", "/api/sales/mugs/ticker").body)
         eventually("the run has started", lambda: get(node, SCHEDULE)["counts"]["started"] > started)
 
+    def test_a_shipment_releases_its_shelf_claim_when_devices_is_on_again(self) -> None:
+        node = self.node(BV_AUTH_OPERATORS="mia", **hosting("shop", "devices")).start()
+        accepted(node.request("PUT", "/api/bv/devices/tray", {}, user="mia"))
+        shelf = {"device": "tray", "series": "units", "sku": "MUG-1", "settleSeconds": 1}
+        eventually("the shelf is set", lambda: node.request("PUT", "/api/bv/shelves/mugs", shelf, user="mia").ok)
+
+        def count(units: int) -> None:
+            accepted(node.request("POST", "/api/bv/telemetry/devices/tray", {"units": units}, user="mia"))
+            eventually(f"{units} are available", lambda: get(node, "/api/inventory/MUG-1")["available"] == units)
+
+        count(10)
+        order = buy(node)["id"]
+        wait_for_sagas(node)
+        accepted(restart(node, "shop").request("POST", f"/api/orders/{order}/ship", {}, user="mia"))
+        restart(node, "shop,devices")
+        count(20)
+
     def test_a_connector_sends_the_remaining_events(self) -> None:
         kafka, node = self.enterContext(closing(KafkaCluster(1))), self.shop()
         topic, connector = kafka.create_topic("orders", 1), "/api/bv/connectors/kafka.orders"

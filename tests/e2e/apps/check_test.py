@@ -20,6 +20,11 @@ class check_test(AppCase):
         with self.subTest(code), patch.dict(node.settings, settings):
             self.assert_rejected(node, code)
 
+    def test_a_subcommand_names_its_application_if_that_is_off(self) -> None:
+        node = self.node(**hosting()).start()
+        for words, app in ((["catalog", "export"], "shop"), (["model", "show", "fraud"], "wallet")):
+            self.assertIn(f"needs the application {app}", self.bv(*words, "--connect", node.folder / "data/rpc.sock", exit_code=1))
+
     def test_the_key_file_must_be_that_of_the_data(self) -> None:
         node = choose(Checked.at(self.folder, {"BV_CLUSTER_SHARDS": 2}), "")
         self.addCleanup(node.close)

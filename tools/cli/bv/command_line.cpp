@@ -45,21 +45,30 @@ class program_subcommands final : public subcommand_registry {
  public:
   program_subcommands(CLI::App& root, invocation& call) : root_(root), call_(call) {}
 
+  void add_all(const app_catalog& catalog) {
+    for (const auto& name : catalog.available) {
+      app_name_ = name;
+      for (const auto& add : catalog.apps.at(name).commands) add(*this);
+    }
+  }
+
   CLI::App& root() override { return root_; }
   CLI::App* add_client(CLI::App& parent, const std::string& name, const char* about, client_action action) override {
-    return tools::add_client(parent, name, about, call_, std::move(action));
+    auto explained = [action = std::move(action), app_name = app_name_](auto& node, const auto& ctx) {
+      auto outcome = action(node, ctx);
+      if (!outcome && (outcome.error().code == "unknown_type" || outcome.error().code == "unknown_query"))
+        outcome.error().message += "; this command needs the application " + app_name + " in the node's [node] apps";
+      return outcome;
+    };
+    return tools::add_client(parent, name, about, call_, std::move(explained));
   }
   void run_after_parsing(std::function<int()> action) override { call_.run = std::move(action); }
 
  private:
   CLI::App& root_;
   invocation& call_;
+  std::string app_name_;  ///< whose commands are being added
 };
-
-void add_app_commands(subcommand_registry& registry, const app_catalog& catalog) {
-  for (const auto& name : catalog.available)
-    for (const auto& add : catalog.apps.at(name).commands) add(registry);
-}
 
 /// Otherwise the next file or pipe would get the number of a closed one, and receive what the program prints.
 void open_closed_standard_descriptors() {
@@ -111,7 +120,7 @@ int run_command_line(int count, char** words, const command_line& shown, program
   if (shown.more) shown.more(app, call);
   program_subcommands registry(app, call);
   try {
-    if (call.of.catalog) add_app_commands(registry, *call.of.catalog);
+    if (call.of.catalog) registry.add_all(*call.of.catalog);
     add_manual_commands(app, call);
   } catch (const CLI::ConstructionError& problem) {
     print_problem(shown.name + ": cannot add an application's subcommand: " + problem.what() + "\n");

@@ -65,7 +65,7 @@ def parse_options() -> argparse.Namespace:
     parser.add_argument("--list", action="store_true", help="print the tests of the groups and run nothing")
     parser.add_argument("--build", metavar="TARGET", help="build this target for the groups and run nothing")
     parser.add_argument("--jobs", type=int, default=len(os.sched_getaffinity(0)), metavar="N",
-                        help="tests and compilers at a time; default: the number of cores. Memory also limits the compilers")
+                        help="the number of cores to use; default: all. Memory also limits the compilers")
     parser.add_argument("--quick", action="store_true", help="the same as --group default")
     parser.add_argument("--run", action="append", default=[], choices=GROUP_OF_RUN, help="the same as --group; plain is `default`")
     parser.add_argument("--print-groups", action="store_true", help=argparse.SUPPRESS)  # tools/test installs what they need
@@ -118,9 +118,11 @@ def running(group: Group, stage: Stage, jobs: int, progress: Progress, report: R
     wrapper = "low_priority cpu_time" if stage.label == "background" else "cpu_time"
     log = build.folder / "meson-logs" / f"{group.name}-{stage.label}-{wrapper.split()[0]}.json"  # Meson appends the wrapper's name
     log.unlink(missing_ok=True)
+    # The default tests spend a third of their time waiting for timers and the disk.
+    processes = jobs + jobs // 2 if group.name == "default" else jobs
     with progress.recording(group, log):
         meson = subprocess.Popen(
-            [*END_WITH_PARENT, "meson", "test", "-C", build.folder, "--no-rebuild", "--num-processes", str(jobs), "--no-stdsplit",
+            [*END_WITH_PARENT, "meson", "test", "-C", build.folder, "--no-rebuild", "--num-processes", str(processes), "--no-stdsplit",
              "--timeout-multiplier", str(build.timeout_factor), "--logbase", f"{group.name}-{stage.label}", "--wrapper", wrapper,
              *(test.name for test in stage.tests)],
             env={**os.environ, **build.environment, **group.environment, "PATH": f"{os.environ['PATH']}:{ROOT / 'tools'}"})

@@ -109,7 +109,7 @@ class tutorial_test(unittest.TestCase):
         self.assertEqual(outside, [("insert", "protocols/meson.build")], "one folder, one word")
         self.run_in(tree, tree / "tools" / "tidy", "--root", tree)
         self.run_in(tree, "meson", "setup", "build", *BUILDS["default"].meson_options())
-        programs = [f"tests/{name}_test" for name in ("commerce", "cinema", "cinema_sagas", "redis")]
+        programs = [f"tests/{name}_test" for name in ("commerce", "cinema", "protocols")]
         self.run_in(tree, "ninja", "-C", "build", "bv", *programs)
         told = self.run_in(tree, "build/tests/commerce_test", "--test-case=coupon*")
         self.assertRegex(told, r"test cases:\s+3 \|\s+3 passed")

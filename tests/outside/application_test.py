@@ -23,7 +23,7 @@ class ApplicationTest(AuthorTest):
         sources = [path for path in sources if "tests" not in path.parts]
         self.assertLessEqual({"shop", "wallet", "chat", "feed", "devices", "shared"}, {path.parts[1] for path in sources})
         (self.folder / "all.cpp").write_text("".join(f'#include "{path}"\n' for path in sources))
-        headers = self.typed("g++ -std=c++20 -M -Isources -Igenerated $(pkg-config --cflags bitvelocity) all.cpp")
+        headers = self.typed("g++ -std=c++20 -M -Isources -Igenerated $(pkg-config --cflags bitvelocity libxml-2.0) all.cpp")
         self.assertIn("include/bitvelocity/toolkit/money.hpp", headers)
 
 

@@ -40,7 +40,7 @@ class bugs_test(unittest.TestCase):
             self.assertGreater(sum(bug.origin != "invented" for bug in bugs), len(bugs) / 2)
 
     def test_each_bug_is_a_mutant_with_a_general_invariant(self):
-        patterns = ("sim/hunt/mutants_*.cpp", "actors/**/sim/mutants.cpp", "protocols/**/sim/mutants.cpp")
+        patterns = ("sim/hunt/mutants_*.cpp", "actors/**/sim/mutants.cpp", "actors/shared/processor/sim/*.cpp", "protocols/**/sim/mutants.cpp")
         lists = "".join(path.read_text() for pattern in patterns for path in ROOT.glob(pattern))
         shipped = {path.stem for top in ("actors", "protocols") for path in ROOT.glob(f"{top}/**/scenarios/*.toml")}
         for bug in read_bugs():

@@ -23,7 +23,8 @@ class headers_test(AuthorTest):
             names = (self.folder / "reached").read_text().split()
             library = OPTIONAL_LIBRARIES.get(header.name)
             reached |= {name for name in names if not library or library not in name}
-        self.assertEqual([name for name in reached if re.search(r"/(caf|rocksdb|boost|raft|spdlog|fmt|re2|openssl)[/.]", name)], [])
+        foreign = [name for name in reached if not Path(name).is_relative_to(home)]
+        self.assertEqual([name for name in foreign if re.search(r"/(caf|rocksdb|boost|raft|spdlog|fmt|re2|openssl)[/.]", name)], [])
         unreached = {str(path.relative_to(home)) for path in home.rglob("*.h*") if str(path) not in reached}
         forwards = {name: re.fullmatch(r'#pragma once\s+#include "(.*)"\s+', (home / name).read_text()) for name in unreached}
         unreached -= {name for name, target in forwards.items() if target and str(home / target[1]) in reached}  # released paths

@@ -30,36 +30,43 @@ def token(user: str, *scopes: str) -> str:
     return run(binary(), "token", user, *scopes).stdout.strip()
 
 
-class access_test(unittest.TestCase):
-    def setUp(self) -> None:
-        self.node = Node(Path(self.enterContext(temporary_folder())), {"BV_PAYMENTS_APPROVE_PERCENT": 100, "BV_HTTP_STREAMS_MAX": 10_000, "BV_MQTT_ENABLED": "true", **gateway_settings()})
-        self.addCleanup(self.node.close)
-        self.node.start()
+class AccessCase(unittest.TestCase):
+    node: Node
+    ids: dict[str, str]
+    wishes: list[Wish]
+
+    @classmethod
+    def setUpClass(cls) -> None:
+        cls.node = Node(Path(cls.enterClassContext(temporary_folder())), {"BV_PAYMENTS_APPROVE_PERCENT": 100, "BV_HTTP_STREAMS_MAX": 10_000, "BV_MQTT_ENABLED": "true", **gateway_settings()})
+        cls.addClassCleanup(cls.node.close)
+        cls.node.start()
         for path, body in (("/api/wallets", {"currency": "USD"}), ("/api/top-ups", {"amount": USD}), ("/api/barcodes", {"account": OWNER}),
                            ("/api/cart/items", {"sku": "MUG-1"}), ("/api/orders", {"language": "en"})):
-            self.assertTrue(self.node.request("POST", path, body, OWNER).ok, path)
-        self.assertTrue(self.node.request("PUT", f"/api/bv/devices/{OWNER}", {}, OWNER).ok)
-        case = self.node.request("POST", "/api/bv/support/cases", {"subject": "Late", "text": "Where is it?"}, OWNER).headers["location"]
-        eventually("her case is closed", lambda: self.node.request("POST", case + "/close", {}, OWNER).ok)
-        eventually("her letter is dealt with", lambda: {"attempted", "told"} <= {one["eventType"].split(".")[2] for one in self.events()})
-        self.ids = eventually("her sagas have ended", self.her_entities)
+            assert cls.node.request("POST", path, body, OWNER).ok, path
+        assert cls.node.request("PUT", f"/api/bv/devices/{OWNER}", {}, OWNER).ok
+        case = cls.node.request("POST", "/api/bv/support/cases", {"subject": "Late", "text": "Where is it?"}, OWNER).headers["location"]
+        eventually("her case is closed", lambda: cls.node.request("POST", case + "/close", {}, OWNER).ok)
+        eventually("her letter is dealt with", lambda: {"attempted", "told"} <= {one["eventType"].split(".")[2] for one in cls.events()})
+        cls.ids = eventually("her sagas have ended", cls.her_entities)
         # An id of hers where the type has owners; of a type that she has nothing of, the one that would be hers.
-        self.wishes = [{**one, "id": self.ids.get(one.get("type", ""), OWNER)} for one in elements_of(self.node) if not one.get("internal")]
+        cls.wishes = [{**one, "id": cls.ids.get(one.get("type", ""), OWNER)} for one in elements_of(cls.node) if not one.get("internal")]
 
-    def events(self, headers: dict[str, str] | None = None) -> list[Wish]:
+    @classmethod
+    def events(cls, headers: dict[str, str] | None = None) -> list[Wish]:
         """All but those that MQTT connections cause."""
         events: list[Wish] = []
-        page = self.node.request("GET", "/api/events?limit=1000", headers=headers).json
+        page = cls.node.request("GET", "/api/events?limit=1000", headers=headers).json
         while page["items"]:
             events += [one for one in page["items"] if one["partitionKey"] != "bv_broker/main"]
-            page = self.node.request("GET", "/api/events?limit=1000&after=" + page["cursor"], headers=headers).json
+            page = cls.node.request("GET", "/api/events?limit=1000&after=" + page["cursor"], headers=headers).json
         return events
 
-    def her_entities(self) -> dict[str, str]:
-        sagas = self.node.request("GET", "/api/sagas").json["items"]
+    @classmethod
+    def her_entities(cls) -> dict[str, str]:
+        sagas = cls.node.request("GET", "/api/sagas").json["items"]
         if len(sagas) < 3 or any(one["status"] != "completed" for one in sagas):
             return {}
-        named = [one["partitionKey"].split("/") for one in self.events() if OWNER in json.dumps(one)]
+        named = [one["partitionKey"].split("/") for one in cls.events() if OWNER in json.dumps(one)]
         return {kind: name for kind, name in named} | {"account": OWNER}
 
     def walk(self, wishes: list[Wish], with_token: str) -> Iterator[tuple[str, Wish, str]]:
@@ -69,6 +76,10 @@ class access_test(unittest.TestCase):
                 chosen = sample if name in SAMPLED_WAYS else wishes
                 told = way(self.node, chosen, with_token) if chosen else []
                 yield from ((name, wish, code) for wish, code in zip(chosen, told, strict=True) if code is not None)
+
+
+class rejections_test(AccessCase):
+    """These cases store no event."""
 
     def test_each_protocol_is_walked(self) -> None:
         root = Path(__file__).parents[2]
@@ -109,6 +120,8 @@ class access_test(unittest.TestCase):
             self.assertRegex(code, "^not_yours$" if wish["name"] in OF_EVERYBODY else "not_owner|^not_a_member$|_unknown$", (way, wish))
         self.assertEqual(self.events(), before)
 
+
+class permissions_test(AccessCase):
     def test_what_a_stranger_may_list_and_follow_has_nothing_of_hers(self) -> None:
         stranger = token("eve", *{one["scope"] for one in self.wishes if one.get("owned")})
         shown = {"Authorization": "Bearer " + stranger}

@@ -121,19 +121,6 @@ class node_test(unittest.TestCase):
 
     # --- Life --------------------------------------------------------------------------------------------------
 
-    def test_a_second_node_on_the_folder_fails_clearly_and_the_first_goes_on(self):
-        node = self.node().start()
-        second = run_bv("node", **FIXTURE, BV_NODE_DATA_DIR=str(self.folder / "data"), BV_HTTP_LISTEN="127.0.0.1:0")
-        self.assertEqual(second.returncode, FAILURE)
-        self.assertIn("data_dir_locked", second.stderr)
-        self.assertEqual(node.request("GET", "/healthz").status, 200)
-
-    def test_a_taken_port_fails_clearly(self):
-        node = self.node().start()
-        second = run_bv("node", **FIXTURE, BV_NODE_DATA_DIR=str(self.folder / "other"), BV_HTTP_LISTEN=f"127.0.0.1:{node.port}")
-        self.assertEqual(second.returncode, FAILURE)
-        self.assertIn(str(node.port), second.stderr)
-
     def test_sigterm_and_sigint_stop_with_0_and_keep_everything(self):
         for number, stop in enumerate((signal.SIGTERM, signal.SIGINT)):
             node = self.node().start()
@@ -200,13 +187,6 @@ class node_test(unittest.TestCase):
                              {"config": str(config), "taken_up": ["[http] body_size_bytes_max"], "after_restart": ["[node] threads"]})
             self.assertNotEqual(connection.request("POST", "/api/actors/cart/rea/addItem", long, "rea", "r-2").status, 413)
         self.assertEqual(reload(0).stdout, "after a restart: [node] threads\n")
-
-    def test_a_node_that_is_alone_says_so_whatever_is_asked_of_its_cluster(self):
-        self.node().start()
-        for words in (["nodes"], ["shards"], ["join", "b"], ["drain", "b"], ["remove", "b"], ["replace", "b"], ["rebalance"], ["transfer", "0", "b"]):
-            done = run_bv("admin", "--data-dir", str(self.folder / "data"), *words)
-            self.assertEqual(done.returncode, 1, words)
-            self.assertIn("not_in_a_cluster", done.stderr, words)
 
     def test_sighup_reads_the_config_again_and_other_signals_do_nothing(self):
         config = self.folder / "node.toml"
@@ -284,11 +264,6 @@ class node_test(unittest.TestCase):
         except Unreachable:
             return None
 
-    def test_not_ready_answers_503_and_ready_200(self):
-        node = self.node().start()
-        self.assertEqual(node.request("GET", "/readyz").status, 200)
-        self.assertEqual(node.request("GET", "/healthz").status, 200)
-
     def test_json_logs_are_json_with_levels(self):
         node = self.node().start()
         self.assertEqual(node.stop(), 0)
@@ -308,6 +283,38 @@ class node_test(unittest.TestCase):
         again = run_bv("node", **FIXTURE, BV_NODE_DATA_DIR=str(self.folder / "data"), BV_HTTP_LISTEN="127.0.0.1:0")
         self.assertEqual(again.returncode, FAILURE)
         self.assertIn("journal_corrupt", again.stderr)
+
+
+class running_node_test(unittest.TestCase):
+    """These cases do not change the node."""
+
+    @classmethod
+    def setUpClass(cls):
+        cls.folder = Path(cls.enterClassContext(temporary_folder()))
+        cls.node = Node(cls.folder, dict(FIXTURE))
+        cls.addClassCleanup(cls.node.close)
+        cls.node.start()
+
+    def test_a_second_node_on_the_folder_fails_clearly_and_the_first_goes_on(self):
+        second = run_bv("node", **FIXTURE, BV_NODE_DATA_DIR=str(self.folder / "data"), BV_HTTP_LISTEN="127.0.0.1:0")
+        self.assertEqual(second.returncode, FAILURE)
+        self.assertIn("data_dir_locked", second.stderr)
+        self.assertEqual(self.node.request("GET", "/healthz").status, 200)
+
+    def test_a_taken_port_fails_clearly(self):
+        second = run_bv("node", **FIXTURE, BV_NODE_DATA_DIR=str(self.folder / "other"), BV_HTTP_LISTEN=f"127.0.0.1:{self.node.port}")
+        self.assertEqual(second.returncode, FAILURE)
+        self.assertIn(str(self.node.port), second.stderr)
+
+    def test_a_node_that_is_alone_says_so_whatever_is_asked_of_its_cluster(self):
+        for words in (["nodes"], ["shards"], ["join", "b"], ["drain", "b"], ["remove", "b"], ["replace", "b"], ["rebalance"], ["transfer", "0", "b"]):
+            done = run_bv("admin", "--data-dir", str(self.folder / "data"), *words)
+            self.assertEqual(done.returncode, 1, words)
+            self.assertIn("not_in_a_cluster", done.stderr, words)
+
+    def test_not_ready_answers_503_and_ready_200(self):
+        self.assertEqual(self.node.request("GET", "/readyz").status, 200)
+        self.assertEqual(self.node.request("GET", "/healthz").status, 200)
 
 
 if __name__ == "__main__":

@@ -11,8 +11,6 @@
 
 namespace bv::http {
 
-inline constexpr unsigned io_threads_max = 64;
-
 /// The table `[http]`.
 struct settings {
   bool enabled = true;

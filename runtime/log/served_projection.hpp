@@ -3,7 +3,6 @@
 #include <functional>
 #include <memory>
 #include <mutex>
-#include <optional>
 #include <string>
 
 #include "runtime/log/projection.hpp"
@@ -39,8 +38,6 @@ class served_projection final : public projection_view {
   void connect(catch_up runner);
   void serve(std::shared_ptr<storage::table> table);
   void publish(progress made);
-  /// All reads fail with `why` from now on.
-  void withdraw(const error& why);
 
  private:
   result<std::shared_ptr<storage::table>> table() const;
@@ -52,7 +49,6 @@ class served_projection final : public projection_view {
   catch_up runner_;
   std::shared_ptr<storage::table> table_;
   progress progress_;
-  std::optional<error> withdrawn_;
 };
 
 }  // namespace bv::runtime

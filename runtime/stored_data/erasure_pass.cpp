@@ -9,7 +9,6 @@
 #include "runtime/entities/aggregate.hpp"
 #include "runtime/entities/upcast.hpp"
 #include "runtime/log/projection.hpp"
-#include "runtime/order/stored_stamps.hpp"
 #include "storage/log_rules.hpp"
 
 namespace bv::runtime {
@@ -72,11 +71,10 @@ contract_list erasable_types(std::span<const std::shared_ptr<const aggregate_typ
   return erasable;
 }
 
-erasure_pass::erasure_pass(environment around, timestamp now, duration age_min)
+erasure_pass::erasure_pass(environment around, timestamp written_until)
     : around_(around),
       cursor_name_(erasure_cursor_name(around.types)),
-      now_(now),
-      written_until_(now - age_min),
+      written_until_(written_until),
       end_(around.store.derived->through(around.shard)) {}
 
 const schema::aggregate_contract* erasure_pass::erasable_type_of(const storage::record_view& record) const {
@@ -146,7 +144,7 @@ result<retention_step> erasure_pass::collect_page() {
 
 result<bool> erasure_pass::collect(const storage::log_entry& batch) {
   BV_ASSIGN(const auto head, storage::batch_reader::open(batch.data));
-  if (aging_since(*around_.store.log, around_.shard, head, now_) > written_until_) return false;
+  if (head.written_at() > written_until_) return false;
   if (!head.knows_retention()) return true;
   std::map<bytes, tombstone> in_batch;
   bool passed = true;

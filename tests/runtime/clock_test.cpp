@@ -1,4 +1,3 @@
-// covers: runtime/time/system_clock.cpp
 #include "runtime/clock.hpp"
 
 #include <doctest/doctest.h>

@@ -2,7 +2,6 @@
 cli_sources = []
 
 subdir('admin')
-subdir('maintenance')
 subdir('region')
 subdir('sim')
 subdir('client')

@@ -65,8 +65,7 @@ TEST_CASE("search space: plans use every kind of fault, trigger and topology") {
       seen.insert(when.at ? "at" : when.on_event ? "event" : when.on_write ? "write" : "probe");
     }
   }
-  // The explorer makes no operator's mistakes, which are the last kinds.
-  CHECK(seen.size() == fault_action{wrong_config_fault{}}.index() + 8);
+  CHECK(seen.size() == format::fault_kinds.size() + 8);
 }
 
 TEST_CASE("search space: repeated changes keep a plan valid") {

@@ -52,6 +52,15 @@ groups:
             Requests to these shards fail. The quorum is lost, or this node is partitioned.
             See docs/operating/troubleshooting.md.
 
+      - alert: BitVelocityFrequentLeaderChanges
+        expr: increase(bv_leader_changes_total[5m]) > 0
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          runbook_url: "{{ $externalLabels.bitvelocity_docs }}docs/operating/runbooks.md#bitvelocityfrequentleaderchanges"
+          summary: "{{ $labels.instance }} keeps seeing new leaders"
+          description: Each change delays requests. Look for pauses and packet loss. See docs/operating/cluster.md.
+
       - alert: BitVelocityMemberNotReached
         expr: min by (job, member) (bv_member_reached) == 0
         for: 2m
@@ -62,6 +71,23 @@ groups:
           description: >-
             Run `bv admin nodes` on each node. Check the process, network and certificates.
             See docs/operating/troubleshooting.md.
+
+      - alert: BitVelocityReplicaDiverged
+        expr: bv_shards_diverged > 0
+        labels: {severity: critical}
+        annotations:
+          runbook_url: "{{ $externalLabels.bitvelocity_docs }}docs/operating/runbooks.md#bitvelocityreplicadiverged"
+          summary: "{{ $labels.instance }} is quarantined because its log differs from the majority's"
+          description: Keep its data directory, and run `bv admin check`. See docs/operating/integrity.md.
+
+      - alert: BitVelocityReplicasDisagree
+        expr: bv_shards_disputed > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          runbook_url: "{{ $externalLabels.bitvelocity_docs }}docs/operating/runbooks.md#bitvelocityreplicasdisagree"
+          summary: "{{ $labels.instance }} and another replica have different logs"
+          description: Start the missing voters, and run `bv admin check`. See docs/operating/integrity.md.
 
       - alert: BitVelocityFollowerBehind
         expr: sum by (job, member) (bv_follower_lag_batches) > 10000
@@ -93,6 +119,24 @@ groups:
           runbook_url: "{{ $externalLabels.bitvelocity_docs }}docs/operating/runbooks.md#bitvelocitydisknearlyfull"
           summary: Only {{ $value | humanizePercentage }} of the disk of {{ $labels.instance }} is free
           description: A node with a full disk rejects all writes. See docs/operating/running.md.
+
+      - alert: BitVelocityClockSkewed
+        expr: bv_clock_skewed == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          runbook_url: "{{ $externalLabels.bitvelocity_docs }}docs/operating/runbooks.md#bitvelocityclockskewed"
+          summary: The clock of {{ $labels.instance }} is wrong or has jumped
+          description: Run `bv admin clock`. See docs/operating/clocks.md.
+
+      - alert: BitVelocityClockOffset
+        expr: abs(bv_clock_offset_seconds) > 1 and bv_clock_skewed == 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          runbook_url: "{{ $externalLabels.bitvelocity_docs }}docs/operating/runbooks.md#bitvelocityclockoffset"
+          summary: The clock of {{ $labels.instance }} is off by {{ $value | humanizeDuration }}
+          description: Check the time synchronization. See docs/operating/clocks.md.
 
       - alert: BitVelocityCertificateEndsSoon
         expr: bv_certificate_end_timestamp_seconds - time() < 14 * 86400
@@ -309,6 +353,14 @@ groups:
           summary: "{{ $labels.instance }} lost {{ $value | humanize }} spans in 10 minutes"
           description: Traces are incomplete. Check the collector. See docs/operating/tracing.md.
 
+      - alert: BitVelocityScrubFoundDamage
+        expr: bv_shards_damaged > 0
+        labels: {severity: critical}
+        annotations:
+          runbook_url: "{{ $externalLabels.bitvelocity_docs }}docs/operating/runbooks.md#bitvelocityscrubfounddamage"
+          summary: "{{ $value }} shards on {{ $labels.instance }} have corrupt batches"
+          description: Keep your backups, and run `bv admin check`. See docs/operating/integrity.md.
+
       - alert: BitVelocityLogDamaged
         expr: bv_shards_mending > 0
         for: 15m
@@ -335,6 +387,15 @@ groups:
           runbook_url: "{{ $externalLabels.bitvelocity_docs }}docs/operating/runbooks.md#bitvelocityregionunreachable"
           summary: No node of the other region is reachable
           description: Check the other region and the network between them. See docs/operating/regions.md.
+
+      - alert: BitVelocityRegionNotPromotable
+        expr: min by (job) (bv_region_follower_promotable) == 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          runbook_url: "{{ $externalLabels.bitvelocity_docs }}docs/operating/runbooks.md#bitvelocityregionnotpromotable"
+          summary: The follower region cannot be promoted
+          description: Start or replace its missing nodes. See docs/operating/regions.md.
 
       - alert: BitVelocityRegionFenced
         expr: bv_region_role{role="fenced"} == 1

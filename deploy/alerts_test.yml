@@ -202,6 +202,38 @@ tests:
           - {labels: '{alertname="BitVelocityRegionLinkRejected", job="old version"}', value: 1}
           - {labels: '{alertname="BitVelocityRegionPaymentsHeld", job="promoted"}', value: 1}
 
+  - name: clocks, elections, replicas and promotion  # `job` names the situation
+    interval: 1m
+    input_series:
+      - {series: 'up{job="bitvelocity", instance="a"}', values: 1x40}
+      - {series: 'bv_clock_skewed{job="jumped", instance="a"}', values: 1x40}
+      - {series: 'bv_clock_offset_seconds{job="jumped", instance="a"}', values: 300x40}
+      - {series: 'bv_clock_skewed{job="drifting", instance="a"}', values: 0x40}
+      - {series: 'bv_clock_offset_seconds{job="drifting", instance="a"}', values: -2x40}
+      - {series: 'bv_clock_skewed{job="healthy", instance="a"}', values: 0x40}
+      - {series: 'bv_clock_offset_seconds{job="healthy", instance="a"}', values: 0.9x40}
+      - {series: 'bv_leader_changes_total{job="pausing", instance="a"}', values: 0+2x40}
+      - {series: 'bv_leader_changes_total{job="rolling restart", instance="a"}', values: 0x19 5+5x20}
+      - {series: 'bv_shards_diverged{job="quarantined", instance="a"}', values: 0x39 1}
+      - {series: 'bv_shards_disputed{job="undecided", instance="a"}', values: 1x40}
+      - {series: 'bv_shards_disputed{job="deciding", instance="a"}', values: 0x39 1}
+      - {series: 'bv_shards_damaged{job="bit rot", instance="a"}', values: 0x39 1}
+      - {series: 'bv_shards_diverged{job="healthy", instance="a"}', values: 0x40}
+      - {series: 'bv_shards_damaged{job="healthy", instance="a"}', values: 0x40}
+      - {series: 'bv_region_follower_promotable{job="two down", instance="a"}', values: 0x40}
+      - {series: 'bv_region_follower_promotable{job="switch", instance="a"}', values: 1x37 0x2}
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 40m
+        exp_samples:
+          - {labels: '{alertname="BitVelocityClockSkewed", job="jumped"}', value: 1}
+          - {labels: '{alertname="BitVelocityClockOffset", job="drifting"}', value: 1}
+          - {labels: '{alertname="BitVelocityFrequentLeaderChanges", job="pausing"}', value: 1}
+          - {labels: '{alertname="BitVelocityReplicaDiverged", job="quarantined"}', value: 1}
+          - {labels: '{alertname="BitVelocityReplicasDisagree", job="undecided"}', value: 1}
+          - {labels: '{alertname="BitVelocityScrubFoundDamage", job="bit rot"}', value: 1}
+          - {labels: '{alertname="BitVelocityRegionNotPromotable", job="two down"}', value: 1}
+
   - name: without a node to watch there is an alert as well
     interval: 1m
     input_series:

@@ -14,7 +14,7 @@ class clock {
   virtual void on_timer_set(duration /*delay*/) const {}
 };
 
-/// The machine's clock.
+/// The machine's clock. In a process that runs a node, its jumps are omitted: see time/supervised_clock.hpp.
 class system_clock final : public clock {
  public:
   timestamp now() const override;

@@ -7,13 +7,16 @@ feature_level_lib = static_library('feature_level', 'cluster/feature_level.cpp',
 log_cursor_lib = static_library('log_cursor', 'log/log_cursor.cpp', dependencies: schema_dep)
 
 runtime_sources = files(
-  'clock.cpp', 'flight_recorder.cpp', 'mailed_actor.cpp', 'metrics.cpp', 'random.cpp', 'send_all.cpp',
+  'time/clock_supervisor.cpp', 'time/clock_votes.cpp', 'time/supervised_clock.cpp', 'time/system_clock.cpp',
+  'flight_recorder.cpp', 'mailed_actor.cpp', 'metrics.cpp', 'random.cpp', 'send_all.cpp',
   'user_code.cpp',
   'cluster/bootstrap.cpp', 'cluster/ephemeral_channel.cpp', 'cluster/features.cpp', 'cluster/heartbeat.cpp',
   'cluster/level_watch.cpp',
   'cluster/members.cpp', 'cluster/membership.cpp', 'cluster/placement.cpp', 'cluster/replica_reconciler.cpp',
   'entities/companion.cpp', 'entities/entity.cpp', 'entities/live_entities.cpp', 'entities/remembered.cpp',
   'entities/decided_events.cpp', 'entities/deletion.cpp', 'entities/remote_type.cpp', 'entities/upcast.cpp',
+  'integrity/log_check.cpp', 'integrity/log_integrity.cpp', 'integrity/replica_verifier.cpp',
+  'node/node_integrity.cpp', 'replicas/shard_replica_quarantine.cpp',
   'inspection/inspector.cpp', 'inspection/past.cpp', 'inspection/trace_search.cpp',
   'log/event_kinds.cpp', 'log/event_log.cpp', 'log/event_window.cpp', 'log/log_thread.cpp',
   'log/recent_batches.cpp', 'log/retention.cpp', 'node/retention_pass.cpp',
@@ -39,7 +42,7 @@ runtime_sources = files(
   'shards/shard_log.cpp', 'shards/shard_record.cpp', 'shards/shard_remote.cpp', 'shards/shard_repeats.cpp',
   'shards/shard_states.cpp', 'shards/shard_time.cpp', 'shards/shard_waits.cpp', 'shards/wake_schedule.cpp',
   'shards/rule_revisions.cpp', 'shards/shard_memory.cpp', 'shards/shard_revisions.cpp', 'shards/shard_rules.cpp',
-  'replicas/brief_mail.cpp', 'shards/shard_inline.cpp', 'turns/inline_actor.cpp',
+  'replicas/clock_leadership.cpp', 'replicas/brief_mail.cpp', 'shards/shard_inline.cpp', 'turns/inline_actor.cpp',
   'tracing/command_spans.cpp', 'tracing/span.cpp', 'tracing/tracer.cpp',
 )
 runtime_lib = static_library('runtime', replication_sources, runtime_sources,
@@ -48,7 +51,7 @@ runtime_dep = declare_dependency(link_with: runtime_lib, dependencies: storage_d
 
 # Regions and the remote log reader. No command of a primary passes through them.
 region_sources = files(
-  'region/prepare.cpp', 'region/site.cpp', 'region/link/peers.cpp',
+  'region/prepare.cpp', 'region/site.cpp', 'region/link/peers.cpp', 'region/link/process_gate.cpp',
   'region/control/controller.cpp', 'region/control/controller_roles.cpp', 'region/control/decision.cpp',
   'region/control/lost_export.cpp', 'region/control/operations.cpp', 'region/control/record.cpp',
   'region/control/lost_revocations.cpp', 'region/control/situation.cpp', 'region/control/status.cpp',

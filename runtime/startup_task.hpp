@@ -19,6 +19,9 @@ struct startup_host {
   std::function<void(duration delay, std::function<void()> action)> schedule;
   /// Call it once, when the task has succeeded or has to retry. A single node becomes ready only then.
   std::function<void()> attempted;
+  std::function<timestamp()> now;
+  /// Sets the action that runs each time node time has been set back.
+  std::function<void(std::function<void()> action)> on_clock_set_back;
 };
 
 /// Runs once per start of a node, when its shards serve and its read models are current. Must not block.

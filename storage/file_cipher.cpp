@@ -83,6 +83,27 @@ bool is_blank_log(const std::filesystem::path& path) {
   return std::all_of(std::istreambuf_iterator<char>(file), {}, [](char c) { return c == '\0'; });
 }
 
+/// RocksDB never reads its old OPTIONS files, and the other extensions are those of drafts and exports.
+bool is_needed_to_open(const std::filesystem::path& path) {
+  const auto name = path.filename().string(), extension = path.extension().string();
+  if (name.starts_with("OPTIONS-") || name.starts_with('.')) return false;
+  return extension.empty() || extension == ".log" || extension == ".sst" || extension == ".blob";
+}
+
+/// After a rotation the files have different keys, and RocksDB would report a missing one as corruption.
+result<void> check_keys_of_files(const std::string& folder, const file_cipher& cipher) {
+  std::error_code unlisted, gone;
+  for (std::filesystem::directory_iterator entry(folder, unlisted), end; !unlisted && entry != end;
+       entry.increment(unlisted)) {
+    if (!is_needed_to_open(entry->path()) || !entry->is_regular_file(gone)) continue;
+    // Closing any descriptor of RocksDB's empty LOCK file would release this process's lock on it.
+    if (entry->file_size(gone) < file_cipher::head_size) continue;
+    const auto head = read_file_head(entry->path());
+    if (head && !file_cipher::key_id_in(*head).empty()) BV_TRY(cipher.open(*head, entry->path()));
+  }
+  return {};
+}
+
 }  // namespace
 
 result<std::shared_ptr<const file_cipher>> file_cipher::read_keys(const std::string& path) {
@@ -148,16 +169,15 @@ result<file_cipher::stream> file_cipher::open(bytes_view head, const std::string
   if (!is_sealed(head))
     return failure(error_kind::invalid, "data_not_encrypted",
                    "the file is not encrypted, but [storage] encryption_key_file is set", path);
-  const bool whole =
-      head.size() >= head_size && head[magic.size()] == head_version &&
-      decoder(head.substr(checksum_at)).fixed<std::uint32_t>() == checksum_of(head.substr(0, checksum_at));
-  if (!whole)
+  if (key_id_in(head).empty())
     return failure(error_kind::internal, "file_head_damaged", "the header of the encrypted file is damaged", path);
   const auto id = head.substr(id_at, id_size);
   const auto found = std::ranges::find(keys_, id, &key::id);
   if (found == keys_.end())
     return failure(error_kind::invalid, "encryption_key_unknown",
-                   "the file is encrypted with the key " + to_hex(id) + ", which is not in the key file", path);
+                   "the file is encrypted with the key " + to_hex(id) +
+                       ", which is not in the key file; add that key as a further line",
+                   path);
   nonce_bytes nonce;
   std::memcpy(nonce.data(), head.data() + nonce_at, nonce.size());
   return stream(found->secret, nonce);
@@ -181,29 +201,49 @@ result<bytes> file_cipher::unseal(bytes file, const std::string& path) const {
   return file;
 }
 
+std::vector<std::string> file_cipher::key_ids() const {
+  std::vector<std::string> ids;
+  ids.reserve(keys_.size());
+  for (const auto& known : keys_) ids.push_back(to_hex(known.id));
+  return ids;
+}
+
+std::string file_cipher::key_id_in(bytes_view head) {
+  const bool is_intact =
+      is_sealed(head) && head.size() >= head_size && head[magic.size()] == head_version &&
+      decoder(head.substr(checksum_at)).fixed<std::uint32_t>() == checksum_of(head.substr(0, checksum_at));
+  return is_intact ? to_hex(head.substr(id_at, id_size)) : std::string();
+}
+
+std::optional<bytes> read_file_head(const std::string& path) {
+  std::ifstream file(path, std::ios::binary);
+  if (!file) return std::nullopt;
+  bytes head(file_cipher::head_size, '\0');
+  file.read(head.data(), static_cast<std::streamsize>(head.size()));
+  head.resize(static_cast<std::size_t>(file.gcount()));
+  return head;
+}
+
 result<void> check_folder_key(const std::string& folder, const file_cipher* cipher) {
   const auto current = folder + "/CURRENT";
-  std::ifstream file(current, std::ios::binary);
-  if (file) {
-    bytes head(file_cipher::head_size, '\0');
-    file.read(head.data(), static_cast<std::streamsize>(head.size()));
-    head.resize(static_cast<std::size_t>(file.gcount()));
-    if (cipher) {
-      BV_TRY(cipher->open(head, current));
-    } else if (file_cipher::is_sealed(head)) {
-      return failure(error_kind::invalid, "data_encrypted",
-                     "the directory is encrypted: specify the key file in [storage] encryption_key_file or with "
-                     "--encryption-key-file",
-                     folder);
-    }
+  const auto head = read_file_head(current);
+  if (cipher) {
+    if (head && !head->empty()) BV_TRY(cipher->open(*head, current));
+    return check_keys_of_files(folder, *cipher);
   }
-  return {};
+  if (!head || !file_cipher::is_sealed(*head)) return {};
+  return failure(error_kind::invalid, "data_encrypted",
+                 "the directory is encrypted: specify the key file in [storage] encryption_key_file or with "
+                 "--encryption-key-file",
+                 folder);
 }
 
 result<void> check_at_rest(const std::string& folder, const file_cipher* cipher) {
   BV_TRY(check_folder_key(folder, cipher));
   if (!cipher) return {};
   std::error_code code;
+  // An interrupted re-encryption leaves a copy, which retention and erasure would never remove.
+  std::filesystem::remove(folder + "/" + reencryption_draft_name, code);
   for (std::filesystem::directory_iterator at(folder, code), end; !code && at != end; at.increment(code)) {
     if (!at->is_regular_file(code)) continue;
     const auto size = at->file_size(code);

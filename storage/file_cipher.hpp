@@ -4,6 +4,8 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <mutex>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -60,6 +62,13 @@ class file_cipher {
   /// The content of a whole file; nothing if it ends within its head, as one that was just made when the power went.
   [[nodiscard]] result<bytes> unseal(bytes file, const std::string& path) const;
 
+  /// The IDs of the keys, as 16 hexadecimal digits. The first is the current key, which encrypts new files.
+  [[nodiscard]] std::vector<std::string> key_ids() const;
+  /// The ID of the key that a file's header names. Empty unless `head` begins with an intact header.
+  static std::string key_id_in(bytes_view head);
+  /// Hold this while renaming a new version over an encrypted file. Re-encryption could otherwise restore the old one.
+  [[nodiscard]] std::unique_lock<std::mutex> lock_for_replacing() const { return std::unique_lock(replace_mutex_); }
+
  private:
   struct key {
     std::string id;  ///< 8 bytes
@@ -68,13 +77,20 @@ class file_cipher {
   explicit file_cipher(std::vector<key> keys) : keys_(std::move(keys)) {}
 
   const std::vector<key> keys_;  ///< one at least
+  mutable std::mutex replace_mutex_;
 };
+
+/// The name of the unfinished copy that re-encryption writes beside a file.
+inline constexpr const char* reencryption_draft_name = ".reencrypting";
+
+/// The first `file_cipher::head_size` bytes of a file, or all of a shorter one. Nothing if it cannot be opened.
+std::optional<bytes> read_file_head(const std::string& path);
 
 /// Whether the database in `folder`, if there is one, can be opened with this cipher, or
 /// without if it is null. Files that end within their head are emptied, and logs of zeros:
 /// nothing was in them. Errors: as open()'s; `data_encrypted` (invalid): it needs a key.
 result<void> check_at_rest(const std::string& folder, const file_cipher* cipher);
-/// Only the check of the key. It changes no file, so a node may be using the folder.
+/// Only the check of every file's key. It changes no file, so a node may be using the folder.
 result<void> check_folder_key(const std::string& folder, const file_cipher* cipher);
 
 }  // namespace bv::storage

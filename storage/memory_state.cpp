@@ -116,6 +116,15 @@ void memory_disk::crash() {
   state_->restart();
 }
 
+void memory_disk::copy_from(const memory_disk& other) {
+  const std::scoped_lock lock(state_->mutex, other.state_->mutex);
+  state_->logs = other.state_->logs;
+  state_->cursors = other.state_->cursors;
+  state_->durable = other.state_->durable;
+  state_->next_table = other.state_->next_table;
+  state_->restart();
+}
+
 bool memory_disk::tamper(shard_id shard, log_index index, const std::function<void(bytes&)>& change) {
   const std::lock_guard lock(state_->mutex);
   auto& log = state_->logs.at(shard.value);

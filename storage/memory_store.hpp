@@ -46,6 +46,8 @@ class memory_disk {
   /// Power off: forgets what is not durable. The store that is open becomes dead: it calls no listener any
   /// more, ignores appends and answers reads with `store_closed`.
   void crash();
+  /// Crashes, and takes what is durable on `other`, which must be another disk with as many shards.
+  void copy_from(const memory_disk& other);
   /// Lets `change` damage a durable batch. False if there is no such batch.
   bool tamper(shard_id shard, log_index index, const std::function<void(bytes&)>& change);
 

@@ -6,6 +6,7 @@
 #include <string>
 
 #include "storage/derived_store.hpp"
+#include "storage/directory/opening_rules.hpp"
 #include "storage/disk.hpp"
 #include "storage/file_cipher.hpp"
 #include "storage/journal.hpp"
@@ -52,6 +53,14 @@ struct store_options {
   background_handler on_background;
   /// If not empty, `derived/` is removed and rebuilt from the log, and this reason is logged.
   std::string rebuild_reason = {};
+  /// How a node's config opens the directory, and the member that its `cluster.json` names. See check_directory().
+  std::optional<directory_opener> opener = {};
+  std::optional<member_description> stored_member = {};
+  /// The caller appends nothing. The end of a replicated log may be uncommitted, so that log is then applied to a
+  /// temporary derived store.
+  bool only_reads = false;
+  /// If set, the log's files are checked every second. Called once, on that thread, if a loss has stopped the journal.
+  std::function<void(const error&)> on_files_lost = {};
 };
 
 /// Everything that a node keeps on disk.
@@ -73,7 +82,8 @@ struct store {
 
 /// Opens or creates. Errors: `data_dir_locked` (another process has it), `journal_corrupt` (names file
 /// or shard and index), `shards_changed`, `data_dir_unusable`; if the folder was made with another key,
-/// or with one and not the other, `encryption_key_unknown`, `data_encrypted`, `data_not_encrypted`.
+/// or with one and not the other, `encryption_key_unknown`, `data_encrypted`, `data_not_encrypted`; those of
+/// check_opening().
 result<store> open_rocks_store(const store_options& options);
 
 }  // namespace bv::storage

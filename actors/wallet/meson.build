@@ -17,7 +17,7 @@ sim_sources = files('sim/books_balance.cpp', 'sim/ledger_book.cpp', 'sim/mutants
 scenarios = files('scenarios/barcode_at_every_write.toml', 'scenarios/barcode_payments.toml', 'scenarios/crowded_wallet.toml',
   'scenarios/hot_merchant.toml', 'scenarios/money_from_nothing.toml', 'scenarios/money_moves.toml', 'scenarios/one_ticket.toml',
   'scenarios/restore_and_continue.toml', 'scenarios/delivery_changes_hands.toml', 'scenarios/leader_returns.toml',
-  'scenarios/region_fails_back.toml')
+  'scenarios/region_fails_back.toml', 'scenarios/region_second_copy.toml')
 tests = files('tests/account_names_test.cpp', 'tests/audit_test.cpp', 'tests/barcodes_test.cpp', 'tests/ledger_properties_test.cpp',
   'tests/settlement_test.cpp', 'tests/statements_test.cpp', 'tests/wallet_limits_test.cpp',
   'tests/cli/ledger_commands_test.cpp', 'tests/cli/training_test.cpp', 'tests/cli/xgboost_test.cpp')

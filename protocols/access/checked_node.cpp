@@ -13,6 +13,7 @@
 #include "protocols/access/store/joined_guests.hpp"
 #include "protocols/edge/door/sealed_node.hpp"
 #include "protocols/http_client/guard.hpp"
+#include "protocols/local/isolation.hpp"
 #include "runtime/cluster/features.hpp"
 
 namespace bv::access {
@@ -125,7 +126,8 @@ result<std::shared_ptr<checked_node>> checked_node::make(const edge::environment
     around.warn("a key file was created; keep a copy separate from the backups: without it no account can be read",
                 {{"file", path}});
   }
-  BV_ASSIGN(auto file, key_file::open(path));
+  // An erasure in a drill must not destroy a key in production's file.
+  BV_ASSIGN(auto file, local::is_isolated() ? key_file::open_copy(path) : key_file::open(path));
   auto made = std::make_shared<checked_node>(around, node, roles, std::move(file), my_keys);
   BV_TRY(expected.check_matches(*made->keys_));
   return made;
@@ -249,7 +251,8 @@ void checked_node::look_after_keys() {
 bool checked_node::tick() {
   const bool more = revoked_.read_on();
   const auto now = edge::machine_time();
-  if (!looking_after_keys_ && (now >= keys_due_at_ || (issuer_changed_ && *issuer_changed_))) {
+  const auto is_due = [now](timestamp due) { return due <= now || due > now + 2 * between_looks_at_keys; };
+  if (!looking_after_keys_ && (is_due(keys_due_at_) || (issuer_changed_ && *issuer_changed_))) {
     looking_after_keys_ = true;
     if (!waiting_.run([this] { look_after_keys(); })) looking_after_keys_ = false;
   }

@@ -63,6 +63,12 @@ void connection::on_hello(const bytes& payload) {
     if (differs && world_.options.meanings.size() <= meanings_bytes_max) self.meanings = world_.options.meanings;
     channel_.send(frame_kind::hello, encode_hello(self));
   }
+  // After this node's hello, so that a rejected dialer still learns who answers at this address.
+  const runtime::peer_process process{other_->instance, side_ == side::dials ? address_ : std::string()};
+  if (const auto admitted = world_.listener->admit_process(other_->hello, process); !admitted) {
+    if (side_ == side::accepts) world_.on_visit();
+    return channel_.refuse(admitted.error());
+  }
   if (uses_caf()) {
     if (!decides()) channel_.send(frame_kind::begin);
   } else if (side_ == side::dials) {

@@ -14,6 +14,7 @@
 #include <string_view>
 #include <system_error>
 
+#include "protocols/local/isolation.hpp"
 #include "protocols/local/socket_path.hpp"
 
 namespace bv::edge {
@@ -80,7 +81,9 @@ result<void> remove_stale(const std::string& where, const std::string& path, con
   struct stat about {};
   if (::lstat(path.c_str(), &about) != 0 || !S_ISSOCK(about.st_mode)) return {};
   const int probe = ::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
-  const bool answers = ::connect(probe, reinterpret_cast<const sockaddr*>(&address), sizeof address) == 0;
+  bool answers = false;
+  local::run_unisolated(
+      [&] { answers = ::connect(probe, reinterpret_cast<const sockaddr*>(&address), sizeof address) == 0; });
   ::close(probe);
   if (answers) return listen_failed(where, EADDRINUSE);
   if (::unlink(path.c_str()) != 0) return listen_failed(where, errno);

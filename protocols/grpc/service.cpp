@@ -35,7 +35,7 @@ class service final : public edge::service {
   }
 
   void take_up(const config::values& chosen) override {
-    if (parts_) parts_->methods.streams.change_count_max(chosen.of<http::settings>().bounds.streams_max);
+    if (parts_) parts_->methods.change_limits(chosen.of<http::settings>().bounds);
   }
   void measure(edge::metrics& page) const override {
     if (parts_) parts_->methods.counts.measure(page, "grpc");

@@ -17,7 +17,6 @@
 namespace bv::http {
 namespace {
 
-constexpr unsigned io_threads_max = 64;
 constexpr unsigned blocking_threads = 2;            // for what takes its time: batches, documents
 constexpr std::size_t blocking_waiting_max = 1024;  // questions that wait for such a thread; beyond: 429
 

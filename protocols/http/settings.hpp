@@ -11,6 +11,8 @@
 
 namespace bv::http {
 
+inline constexpr unsigned io_threads_max = 64;
+
 /// The table `[http]`.
 struct settings {
   bool enabled = true;

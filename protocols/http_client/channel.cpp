@@ -23,6 +23,7 @@
 #include "protocols/http_client/answer_reader.hpp"
 #include "protocols/http_client/client_span.hpp"
 #include "protocols/http_client/connector.hpp"
+#include "protocols/local/isolation.hpp"
 #include "protocols/local/socket_path.hpp"
 
 namespace bv::http_client {
@@ -142,6 +143,7 @@ class asio_channel final : public channel, public std::enable_shared_from_this<a
   }
 
   void resolve() {
+    if (!local::may_connect(name_of(to_))) return cannot_connect("this node is a drill; see --drill-allow");
     if (!to_.socket.empty()) {
       const auto path = local::socket_path::of(to_.socket);
       if (!path) return cannot_connect(error_code(asio::error::not_found).message());
@@ -159,14 +161,15 @@ class asio_channel final : public channel, public std::enable_shared_from_this<a
 
   /// `tunnel_targets` is one empty text if `next_hop` is the server itself.
   void look_up(const address& next_hop, const std::vector<std::string>& tunnel_targets) {
-    resolver_.async_resolve(next_hop.host, next_hop.port,
-                            step([this, tunnel_targets](const error_code& why, const auto& found) {
-                              std::vector<route> routes;
-                              for (const auto& target : tunnel_targets)
-                                for (const auto& one : found) routes.push_back({one.endpoint(), target});
-                              if (!routes.empty()) return connect(routes);
-                              cannot_connect((how_.proxy.carries(to_) ? "the proxy: " : "") + why.message());
-                            }));
+    const auto resolved = step([this, tunnel_targets](const error_code& why, const auto& found) {
+      std::vector<route> routes;
+      for (const auto& target : tunnel_targets)
+        for (const auto& one : found) routes.push_back({one.endpoint(), target});
+      if (!routes.empty()) return connect(routes);
+      cannot_connect((how_.proxy.carries(to_) ? "the proxy: " : "") + why.message());
+    });
+    // The first call starts the resolver's thread, which must reach the name server.
+    local::run_unisolated([&] { resolver_.async_resolve(next_hop.host, next_hop.port, resolved); });
   }
 
   /// Dropping the line cancels its connector, so the completion needs no step().

@@ -7,6 +7,7 @@
 
 #include "base/assert.hpp"
 #include "base/version.hpp"
+#include "protocols/local/isolation.hpp"
 
 namespace bv::http_client {
 namespace {
@@ -59,10 +60,12 @@ void connector::start_next() {
   untried_.pop_front();
   auto& current = attempts_.emplace_back(attempt{socket(loop_), next.tunnel_to});
   ++pending_;
-  current.stream.async_connect(next.endpoint, [self = shared_from_this(), &current](const auto& fault) {
+  const auto connected = [self = shared_from_this(), &current](const auto& fault) {
     if (fault) return self->finish(current, (current.tunnel_to.empty() ? "" : "the proxy: ") + fault.message());
     current.tunnel_to.empty() ? self->finish(current, "") : self->request_tunnel(current);
-  });
+  };
+  // The channel has checked local::may_connect().
+  local::run_unisolated([&] { current.stream.async_connect(next.endpoint, connected); });
   if (untried_.empty()) return;
   delay_.expires_after(attempt_delay);
   delay_.async_wait([self = shared_from_this()](const auto& cancelled) {

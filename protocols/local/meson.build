@@ -1,2 +1,2 @@
-# Unix sockets, for both ends.
-client_sources += files('socket_path.cpp')
+# Unix sockets, for both ends, and the isolation of a drill.
+client_sources += files('isolation.cpp', 'socket_path.cpp')

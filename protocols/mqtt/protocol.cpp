@@ -34,8 +34,10 @@ edge::protocol protocol() {
                                        },
                                    .make =
                                        [](const edge::environment& env) {
-                                         const bool serves = env.config.of<settings>().enabled && !env.is_passive;
-                                         return serves ? make_service(env) : nullptr;
+                                         const bool enabled = env.config.of<settings>().enabled;
+                                         if (enabled && env.is_passive)
+                                           env.log("[mqtt] has no effect until this region is the primary", {});
+                                         return enabled && !env.is_passive ? make_service(env) : nullptr;
                                        }});
 }
 

@@ -6,7 +6,7 @@
 
 namespace bv::rpc {
 
-/// What deadlines are counted from, on either side of the wire.
+/// What a client's deadlines are counted from.
 inline timestamp wall_clock() {
   return {std::chrono::duration_cast<std::chrono::nanoseconds>(std::chrono::system_clock::now().time_since_epoch())
               .count()};

@@ -8,6 +8,7 @@
 
 #include "base/schema/validation.hpp"
 #include "storage/backup/digest_stream.hpp"
+#include "storage/backup/epoch.hpp"
 #include "storage/backup/files.hpp"
 #include "storage/backup/manifest.hpp"
 #include "storage/backup/pace.hpp"
@@ -23,7 +24,12 @@ std::vector<storage::backup_file> files_in(const storage::backup_manifest& manif
 
 stored_backup complete_backup(const std::string& name, const storage::backup_manifest& manifest) {
   stored_backup backup{name, backup_state::complete, manifest.created_at, storage::size_of(manifest)};
-  for (const auto& shard : manifest.shards) backup.events += shard.last_offset.value;
+  backup.epoch = manifest.epoch;
+  backup.region = manifest.region;
+  for (const auto& shard : manifest.shards) {
+    backup.events += shard.last_offset.value;
+    backup.epoch = std::max(backup.epoch, storage::epoch_of(shard.last_term));
+  }
   return backup;
 }
 
@@ -132,11 +138,12 @@ result<std::vector<stored_backup>> archive::list() {
   return backups;
 }
 
-result<std::optional<stored_backup>> archive::newest(timestamp now) {
+result<std::optional<stored_backup>> archive::newest(timestamp now, std::uint64_t epoch_min) {
   BV_ASSIGN(const auto all_names, names());
   for (auto name = all_names.rbegin(); name != all_names.rend(); ++name) {
     BV_ASSIGN(auto backup, read_summary(*name));
     if (backup.state == backup_state::incomplete) continue;
+    if (backup.state == backup_state::complete && backup.epoch < epoch_min) continue;
     if (*name > backup_name(now + clock_skew_max, ""))
       return failure(error_kind::conflict, "backup_in_future",
                      "the newest backup is dated in the future; this machine's clock or the uploader's was wrong",

@@ -39,9 +39,9 @@ class archive {
 
   /// Oldest first.
   result<std::vector<stored_backup>> list();
-  /// The newest backup that has a manifest, readable or not.
+  /// The newest backup that has a manifest, readable or not, apart from those of epochs before `epoch_min`.
   /// More errors: `backup_in_future`, because such a backup would hide those that are made later.
-  result<std::optional<stored_backup>> newest(timestamp now);
+  result<std::optional<stored_backup>> newest(timestamp now, std::uint64_t epoch_min = 0);
 
   /// Uploads a backup directory. After a failure, it deletes what it has written if the storage allows that.
   /// `before_manifest` can still fail the upload when all other files are stored.

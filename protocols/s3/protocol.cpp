@@ -122,7 +122,12 @@ class backup_upload_service final : public edge::service {
 
   void run(const std::stop_token& stop) {
     std::condition_variable_any stopped;
+    auto polled_at = created_at_;
     while (!stop.stop_requested()) {
+      if (const auto now = clock_.now(); std::exchange(polled_at, now) > now + std::chrono::minutes{1}) {
+        const std::lock_guard lock(state_mutex_);  // the clock was corrected, so the planned times are too late
+        schedule_ = backup_schedule(backup_rule_of(settings_), now);
+      }
       const auto schedule = current_schedule();
       const bool is_due = schedule.is_due(clock_.now()) && is_uploader() && environment_.ready().has_value();
       if (is_due)
@@ -134,12 +139,9 @@ class backup_upload_service final : public edge::service {
     }
   }
 
-  /// A backup from before the latest restore does not count: it can have events that the restore has removed.
+  /// A backup of an earlier epoch does not count: it can have events that a restore or a promotion has removed.
   result<std::optional<stored_backup>> newest_since_restore(archive& backups) const {
-    BV_ASSIGN(auto newest, backups.newest(clock_.now()));
-    const auto restored_at = timestamp{} + std::chrono::milliseconds{log_->epoch()};
-    if (newest && newest->time < restored_at) newest.reset();
-    return newest;
+    return backups.newest(clock_.now(), log_->epoch());
   }
 
   void check_bucket(const std::stop_token& stop) {
@@ -222,7 +224,8 @@ class backup_upload_service final : public edge::service {
   }
 
   result<void> apply_retention(archive& backups) const {
-    BV_ASSIGN(const auto names, backups.prune({settings_.keep, settings_.keep_days}, clock_.now()));
+    if (environment_.warnings && std::ranges::count(environment_.warnings(), "clock_skewed") > 0) return {};
+    BV_ASSIGN(const auto names, backups.prune({settings_.keep, settings_.keep_days, log_->epoch()}, clock_.now()));
     for (const auto& name : names) environment_.log("deleted an old backup", {{"name", name}});
     return {};
   }
@@ -252,6 +255,7 @@ class backup_upload_service final : public edge::service {
   const settings& settings_;
   const std::string staging_folder_;
   const runtime::system_clock clock_{};
+  const timestamp created_at_ = clock_.now();
   std::function<runtime::cluster_status()> cluster_;
   const runtime::event_log* log_ = nullptr;
   std::mutex upload_mutex_;

@@ -1,5 +1,7 @@
 #include "protocols/s3/retention.hpp"
 
+#include <algorithm>
+
 namespace bv::s3 {
 
 std::vector<std::string> expired_backups(const std::vector<stored_backup>& backups, const retention_policy& policy,
@@ -8,15 +10,23 @@ std::vector<std::string> expired_backups(const std::vector<stored_backup>& backu
   if (policy.keep == 0) return names;
   std::size_t complete_count = 0;
   std::uint64_t newest_events = 0;
-  for (auto backup = backups.rbegin(); backup != backups.rend(); ++backup) {
+  auto ordered = backups;
+  std::ranges::stable_sort(ordered, {}, &stored_backup::epoch);
+  for (auto backup = ordered.rbegin(); backup != ordered.rend(); ++backup) {
     const auto age = now - backup->time;
     if (backup->state == backup_state::incomplete && age > upload_abandoned_after) names.push_back(backup->name);
-    if (backup->state != backup_state::complete || backup->time > now) continue;
+    if (backup->state != backup_state::complete || backup->time > now || backup->epoch > policy.epoch) continue;
     if (++complete_count == 1) newest_events = backup->events;
     if (complete_count > policy.keep && age >= policy.keep_days && backup->events <= newest_events)
       names.push_back(backup->name);
   }
   return names;
+}
+
+bool is_superseded(const stored_backup& backup, const std::vector<stored_backup>& backups) {
+  return !backup.region.empty() && std::ranges::any_of(backups, [&](const stored_backup& other) {
+    return !other.region.empty() && other.region != backup.region && other.epoch > backup.epoch;
+  });
 }
 
 }  // namespace bv::s3

@@ -22,11 +22,14 @@ struct stored_backup {
   timestamp time = {};  ///< when a complete backup was created; when the last object of an incomplete one was written
   std::uint64_t size_bytes = 0;
   std::uint64_t events = 0;  ///< all that its log ever had, including those that retention has deleted
+  std::uint64_t epoch = 0;   ///< of the last restore or promotion before it
+  std::string region = {};   ///< empty without regions, and from older versions
 };
 
 struct retention_policy {
   std::size_t keep = 7;  ///< the newest complete backups; 0: nothing is ever deleted
   std::chrono::days keep_days{0};
+  std::uint64_t epoch = 0;  ///< of the node that deletes
 };
 
 /// An upload that has written nothing for this long is not running on any node.
@@ -37,7 +40,11 @@ inline constexpr duration upload_abandoned_after = std::chrono::hours{24};
 /// A backup with more events than the newest one is kept. Otherwise a node that starts with an empty data directory
 /// after a disk failure would replace the backups that are needed to restore it. A backup that is dated after
 /// `now` is kept but not counted, so it cannot displace one that was just made.
+/// So is one of a later epoch than the policy's. Those of earlier epochs count as older, whenever they were made.
 std::vector<std::string> expired_backups(const std::vector<stored_backup>& backups, const retention_policy& policy,
                                          timestamp now);
+
+/// Whether another region has made one of `backups` in a later epoch, so that a promotion has ended this one's history.
+bool is_superseded(const stored_backup& backup, const std::vector<stored_backup>& backups);
 
 }  // namespace bv::s3

@@ -47,13 +47,18 @@ class folder_mailer final : public mailer {
   /// the same file.
   result<void> send(const letter& given) override {
     const auto what = stamped(given);
+    result<std::string> content = message_of(what, chosen_.from);
+    if (chosen_.encrypt) content = chosen_.encrypt(*content);
+    if (!content) return mail_failed(content.error().message);
+    const auto name =
+        std::to_string(what.written_at.ns) + "-" + what.id + (chosen_.encrypt ? ".eml.encrypted" : ".eml");
     namespace fs = std::filesystem;
     const fs::path folder = chosen_.folder, draft = folder / (".draft-" + edge::random_hex(8));
     std::error_code fault;
     if (fs::create_directories(folder, fault)) fs::permissions(folder, fs::perms::owner_all, fault);
-    if (!fault && !(std::ofstream(draft, std::ios::binary) << message_of(what, chosen_.from) << std::flush))
+    if (!fault && !(std::ofstream(draft, std::ios::binary) << *content << std::flush))
       fault = std::make_error_code(std::errc::io_error);
-    if (!fault) fs::rename(draft, folder / (std::to_string(what.written_at.ns) + "-" + what.id + ".eml"), fault);
+    if (!fault) fs::rename(draft, folder / name, fault);
     if (std::error_code ignored; fault) fs::remove(draft, ignored);
     return fault ? mail_failed(chosen_.folder + ": " + fault.message()) : result<void>();
   }

@@ -16,6 +16,8 @@ struct mail_settings {
   std::string folder, from, user;
   std::string password;        ///< where it is stored, not the password itself
   std::string ehlo_name = {};  ///< empty: the domain of `from`
+  /// Encrypts a mail file, whose name then ends in `.eml.encrypted`. The node sets it; it is no config key.
+  std::function<result<std::string>(std::string_view message)> encrypt = {};
 };
 
 /// Returns the secret that is stored at a place. It is called for each mail, so a password can be rotated.

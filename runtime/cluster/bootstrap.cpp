@@ -7,6 +7,25 @@
 
 namespace bv::runtime {
 
+namespace {
+
+result<void> check_region_role(const charter& cluster, const bootstrap::wishes& wanted) {
+  using frames::region_role;
+  if (wanted.region_role == region_role::unknown) return {};
+  // Older versions do not send their role, but a follower's cluster has one shard.
+  const bool is_follower = wanted.region_role == region_role::follower;
+  const bool differs = cluster.region_role == region_role::unknown
+                           ? cluster.shards != wanted.shards && (is_follower || cluster.shards == 1)
+                           : cluster.region_role != wanted.region_role;
+  if (!differs) return {};
+  const std::string role = is_follower ? "primary" : "follower";
+  return failure(error_kind::conflict, "region_mismatch",
+                 "this node's region is the " + role + " now; set starts_as = \"" + role + "\", and start it again",
+                 "[region] starts_as");
+}
+
+}  // namespace
+
 bool founded_by(const charter& cluster, node_id who) {
   return std::ranges::any_of(cluster.founders, [who](const auto& one) { return one.node == who.value; });
 }
@@ -103,7 +122,9 @@ void bootstrap::on_frame(node_id from, bytes data, frame_credit) {
 
 std::optional<result<found_cluster>> bootstrap::accept(frames::welcome given) {
   const auto& cluster = given.charter;
-  if (cluster.shards != wanted_.shards || cluster.replicas != wanted_.replicas)
+  if (const auto fits = check_region_role(cluster, wanted_); !fits) return failure(fits.error());
+  // The replicas may have changed since the founding, so a node that joins later takes them from the log.
+  if (cluster.shards != wanted_.shards || (founded_by(cluster, self_.node) && cluster.replicas != wanted_.replicas))
     return failure(error_kind::conflict, "cluster_mismatch",
                    "the cluster has " + std::to_string(cluster.shards) + " shards and " +
                        std::to_string(cluster.replicas) + " replicas, but this node's config specifies " +

@@ -51,6 +51,7 @@ class bootstrap final : public interconnect_listener {
     std::uint16_t replicas = 3;
     std::size_t seeds = 3;      ///< this node included; 0: it joins a cluster that there is
     std::uint64_t cluster = 0;  ///< the new cluster's id, drawn
+    frames::region_role region_role = frames::region_role::unknown;  ///< error `region_mismatch` if it differs
   };
   /// `net` must outlive it.
   bootstrap(node_hello self, interconnect& net, const wishes& wanted, note_handler notes);

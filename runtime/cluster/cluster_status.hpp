@@ -21,6 +21,7 @@ struct shard_status {
   node_id leader;        ///< 0: nobody is known to lead
   bool serving = false;  ///< this node leads it
   storage::term_number term;
+  std::uint64_t leader_changes = 0;        ///< that this node has seen since its start
   storage::log_index committed, taken_in;  ///< known to be; what took effect here
   bool repairing = false;  ///< batches of this node's log are corrupt: it takes no part until they are repaired
   std::vector<follower_status> followers;  ///< where it is led: the group's members, the leader too
@@ -39,6 +40,7 @@ struct peer_status {
   bool answers = false;               ///< when asked how it stands
   bool tells = false;                 ///< what follows; an earlier version does not
   std::string unready_code, unready;  ///< why it is not ready, or `handler_unavailable`; else empty
+  std::string facts = {};             ///< from its cluster_options::facts, if the survey has requested them
 };
 
 struct cluster_status {

@@ -2,6 +2,6 @@
 
 namespace bv::runtime {
 
-std::uint32_t own_feature_level() { return 6; }
+std::uint32_t own_feature_level() { return 7; }
 
 }  // namespace bv::runtime

@@ -19,9 +19,10 @@ enum class feature : std::uint8_t {
   resting_groups,  ///< replicas of an idle shard are told that no heartbeat will come
   ids_of_people,  ///< an entity's id may have the letters of an e-mail address; who does not know them can't read the log
   retention,  ///< the log holds whole states of entities, and lacks records that they stand for; who does not know that can't read it
-  access,        ///< nodes gossip; people, their grants and keys are aggregates; one may act for another
-  causal_order,  ///< batches are stamped with a hybrid logical clock, and nodes close times
-  deletion,      ///< an event can delete its entity, whose earlier records are then dropped
+  access,           ///< nodes gossip; people, their grants and keys are aggregates; one may act for another
+  causal_order,     ///< batches are stamped with a hybrid logical clock, and nodes close times
+  deletion,         ///< an event can delete its entity, whose earlier records are then dropped
+  replica_changes,  ///< the membership has the event `replicasChanged`
 };
 
 /// The level from which on it is understood. Levels ascend and are never taken back.

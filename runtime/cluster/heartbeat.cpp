@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "runtime/time/clock_supervisor.hpp"
+
 namespace bv::runtime {
 
 void heartbeat_collector::add(node_id to, storage::shard_id shard, replication::body what) {
@@ -18,6 +20,7 @@ void heartbeat_collector::flush() {
   const std::lock_guard lock(mutex_);
   for (auto& [to, all] : std::exchange(gathered_, {})) {
     all.clock_ns = time_.now().ns;
+    if (supervisor_) supervisor_->fill(to, all);
     net_->send(to, frames::encode(frames::frame{0, std::move(all)}));
   }
 }

@@ -11,12 +11,16 @@
 
 namespace bv::runtime {
 
+class clock_supervisor;
+
 /// Gathers what the shards of a node say to their replicas in one heartbeat: their heartbeats, and
 /// answers to those that came since the last. It leaves as one frame for each node, not as one
 /// for each shard and node, which would be most of what an idle cluster does. Threads: any.
 class heartbeat_collector {
  public:
   heartbeat_collector(interconnect& net, const clock& time) : net_(&net), time_(time) {}
+  /// Call it before the first heartbeat.
+  void supervise_with(const clock_supervisor& supervisor) { supervisor_ = &supervisor; }
   void add(node_id to, storage::shard_id shard, replication::body what);
   /// Something leaves for it, be it empty.
   void greet(node_id to);
@@ -29,6 +33,7 @@ class heartbeat_collector {
   std::mutex mutex_;
   interconnect* net_;  ///< null: closed
   const clock& time_;  ///< not asked once it is closed
+  const clock_supervisor* supervisor_ = nullptr;
   std::map<node_id, frames::beat> gathered_;
 };
 

@@ -29,6 +29,13 @@ struct node_hello {
   friend bool operator==(const node_hello&, const node_hello&) = default;
 };
 
+/// What the transport knows of the process that has sent a hello.
+struct peer_process {
+  std::uint64_t instance = 0;  ///< differs between any two processes
+  /// The address given to interconnect::connect() at which it has answered. Empty if it has only dialed in.
+  std::string dialed_address = {};
+};
+
 /// The space that a received frame takes in its link's window. The sender gets it back when the last copy is
 /// destroyed, so a receiver that keeps it until the frame is handled bounds its senders. May be null. Threads: any.
 using frame_credit = std::shared_ptr<const void>;
@@ -40,6 +47,8 @@ class interconnect_listener {
   virtual ~interconnect_listener() = default;
   /// Whether this node speaks with that one, whose name is proven by now. What is said is logged at both ends.
   virtual result<void> admit(const node_hello& other) = 0;
+  /// After admit(): whether this process may have the node's link. The error `link_exists` is retried and not logged.
+  virtual result<void> admit_process(const node_hello&, const peer_process&) { return {}; }
   /// Another node that was called does not speak with this one, and says why.
   virtual void on_refused(const error&) {}
   /// Frames can be sent to it from now on.

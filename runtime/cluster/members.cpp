@@ -9,6 +9,7 @@
 #include <string_view>
 #include <utility>
 
+#include "runtime/cluster/features.hpp"
 #include "runtime/cluster/placement.hpp"
 
 namespace bv::runtime::members {
@@ -180,6 +181,23 @@ decision on(const state& now, const rebalance&, const context& about) {
   return std::move(of).end();
 }
 
+decision on(const state& now, const set_replicas& cmd, const context& ctx) {
+  if (cmd.replicas == now.replicas) return std::vector<event>{};
+  BV_TRY(check_supports_replica_changes(now));
+  const auto nodes = now.nodes.size() - static_cast<std::size_t>(std::ranges::count_if(now.nodes, goes));
+  if (cmd.replicas > now.replicas && cmd.replicas > nodes)
+    return rejected("too_few_nodes", std::to_string(nodes) + " nodes cannot hold " + std::to_string(cmd.replicas) +
+                                         " replicas of each shard: add nodes with `bv admin join` first");
+  if (cmd.replicas < now.replicas && !cmd.fewer_replicas)
+    return rejected("fewer_replicas", "going from " + std::to_string(now.replicas) + " to " +
+                                          std::to_string(cmd.replicas) +
+                                          " replicas can reduce fault tolerance: pass --fewer-replicas to confirm");
+  story change(now, ctx.now);
+  change.add(replicas_changed{cmd.replicas, ctx.now});
+  if (!now.balancing) change.add(balancing{true, ctx.now});
+  return std::move(change).end();
+}
+
 decision on(const state& now, const prefer& wish, const context& about) {
   if (wish.shard >= now.shards.size())
     return unknown("unknown_shard", "the shard must be between 0 and " + std::to_string(now.shards.size() - 1),
@@ -286,6 +304,7 @@ void apply(state& to, const placed& fact) {
 }
 void apply(state& to, const settled& fact) { to.shards.at(fact.shard).settled = true; }
 void apply(state& to, const balancing& fact) { to.balancing = fact.on; }
+void apply(state& to, const replicas_changed& fact) { to.replicas = fact.replicas; }
 void apply(state& to, const removed& fact) {
   std::erase_if(to.nodes, [&](const node& one) { return one.id == fact.id; });
   to.removed.push_back(fact.id);
@@ -319,6 +338,15 @@ const node* find(const state& now, std::string_view name) { return staying(now, 
 std::uint32_t feature_level(const state& now) {
   const auto lowest = std::ranges::min_element(now.nodes, {}, &node::feature_level);
   return lowest == now.nodes.end() ? 0 : lowest->feature_level;
+}
+
+result<void> check_supports_replica_changes(const state& now) {
+  for (const auto& member : now.nodes)
+    if (member.feature_level < level_of(feature::replica_changes))
+      return failure(error_kind::unavailable, "cluster_upgrading",
+                     "node " + member.name +
+                         " is not known to support a change of replicas: upgrade it, or retry if it has just started");
+  return {};
 }
 
 std::size_t unsettled(const state& now) {

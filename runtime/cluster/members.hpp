@@ -25,6 +25,9 @@ const node* find(const state& now, std::string_view name);
 /// What all members understand; 0 if there are none.
 std::uint32_t feature_level(const state& now);
 
+/// Error `cluster_upgrading` (unavailable): a member could not read a change of the replicas.
+result<void> check_supports_replica_changes(const state& now);
+
 /// Shards whose groups are not yet as wished.
 std::size_t unsettled(const state& now);
 

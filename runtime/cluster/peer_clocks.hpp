@@ -60,6 +60,8 @@ class peer_clocks {
     static constexpr duration step_min = std::chrono::milliseconds{100};
     /// Covers the interval between two readings, and a pause that a step hides from `standstill`.
     static constexpr duration step_margin = std::chrono::milliseconds{500};
+    /// After a larger correction the history restarts; it would otherwise apply for as long as the correction.
+    static constexpr duration set_back_max = std::chrono::minutes{15};
     static constexpr std::size_t earlier_max = 64;
 
     struct earlier_offset {
@@ -72,6 +74,7 @@ class peer_clocks {
     std::vector<earlier_offset> earlier;  ///< ascending in both fields
 
     void add(duration ahead, timestamp now) {
+      if (heard_at - now > set_back_max) *this = {ahead, now, {}};
       if (const auto rise = ahead - newest; rise > duration::zero())
         keep_newest_until(rise < step_min ? now + rise : std::max(now, heard_at) + step_margin);
       newest = ahead;

@@ -3,6 +3,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/assert.hpp"
+#include "base/mutation.hpp"
+
 namespace bv::runtime {
 
 using replication::configuration;
@@ -45,7 +48,7 @@ bool replica_reconciler::promote(const configuration& now) {
   for (const auto who : wish_->voters) {
     if (votes(now, server_id{who})) continue;
     missing = true;
-    if (!level(who)) continue;
+    if (!level(who) || !keeps_quorum(now, who)) continue;
     changing_ = true;
     around_.group().promote(server_id{who}, ended());
     return true;
@@ -62,6 +65,7 @@ bool replica_reconciler::let_go(const configuration& now) {
     missing = true;
     // Another leads as soon as the preferred leader is level; it goes on here.
     if (one.id == around_.self.value) continue;
+    if (one.role == server_role::voter && !keeps_quorum(now, one.id)) continue;
     changing_ = true;
     if (one.role == server_role::voter)
       around_.group().demote(server_id{one.id}, ended());
@@ -75,6 +79,18 @@ bool replica_reconciler::let_go(const configuration& now) {
 bool replica_reconciler::level(std::uint64_t who) const {
   const auto follower = around_.group().follower(server_id{who});
   return follower && follower->match.value + entries_behind_max >= around_.group().status().raft.last.value;
+}
+
+bool replica_reconciler::keeps_quorum(const configuration& now, std::uint64_t changed) const {
+  BV_ASSERT(member(now, server_id{changed}) != nullptr, "only a member of the group gains or loses a vote");
+  std::size_t voters = 0, reachable = 0;
+  for (const auto& server : now.servers) {
+    const bool will_vote = (server.role == server_role::voter) != (server.id == changed);
+    if (!will_vote) continue;
+    ++voters;
+    if (server.id == around_.self.value || around_.reaches(node_id{server.id})) ++reachable;
+  }
+  return 2 * reachable > voters || mutated("voters-lose-quorum");
 }
 
 replication::change_handler replica_reconciler::ended() {

@@ -37,7 +37,8 @@ class transfer_permits {
 ///     all wished voters vote → take the vote from others; then let go who is no member
 ///     nothing left to do → tell the cluster that the shard is settled
 ///
-/// So there are never fewer voters than before or after. All members run on the shard's actor.
+/// So there are never fewer voters than before or after. A vote is given or taken only if a quorum of the resulting
+/// voters is reachable, because nobody could commit or undo the change otherwise. All members run on the shard's actor.
 class replica_reconciler {
  public:
   struct environment {
@@ -49,6 +50,8 @@ class replica_reconciler {
     std::function<void(std::uint32_t revision)> settle;
     /// Why a change was not made; it is tried again.
     std::function<void(const error&)> failed;
+    /// Whether there is a link to another node.
+    std::function<bool(node_id)> reaches;
   };
   explicit replica_reconciler(environment around) : around_(std::move(around)) {}
   ~replica_reconciler() { release(); }
@@ -76,6 +79,8 @@ class replica_reconciler {
   bool promote(const replication::configuration& now);
   bool let_go(const replication::configuration& now);
   [[nodiscard]] bool level(std::uint64_t who) const;
+  /// Whether a quorum is reachable after `changed` has gained or lost its vote.
+  [[nodiscard]] bool keeps_quorum(const replication::configuration& now, std::uint64_t changed) const;
   replication::change_handler ended();
   void release();
 

@@ -13,6 +13,7 @@ class standstill {
   /// To be called at every heartbeat.
   void tick(timestamp now) {
     const timestamp before{last_.exchange(now.ns)};
+    if (before - now > std::chrono::minutes{1}) until_ = 0;  // the clock was corrected
     if (before > timestamp{} && now - before > noticed_from) {
       since_ = before.ns;
       until_ = (now + catching_up_max).ns;

@@ -27,6 +27,7 @@ result<void> check_running(const projection_status& status) {
 
 result<std::shared_ptr<storage::table>> served_projection::table() const {
   std::lock_guard lock(mutex_);
+  if (withdrawn_) return failure(*withdrawn_);
   if (table_) return table_;
   return failure(not_ready(name_));
 }
@@ -71,6 +72,11 @@ void served_projection::connect(catch_up runner) {
 void served_projection::serve(std::shared_ptr<storage::table> table) {
   std::lock_guard lock(mutex_);
   table_ = std::move(table);
+}
+
+void served_projection::withdraw(const error& why) {
+  std::lock_guard lock(mutex_);
+  withdrawn_ = why;
 }
 
 void served_projection::publish(progress made) {

@@ -3,6 +3,7 @@
 #include <functional>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <string>
 
 #include "runtime/log/projection.hpp"
@@ -38,6 +39,8 @@ class served_projection final : public projection_view {
   void connect(catch_up runner);
   void serve(std::shared_ptr<storage::table> table);
   void publish(progress made);
+  /// All reads fail with `why` from now on.
+  void withdraw(const error& why);
 
  private:
   result<std::shared_ptr<storage::table>> table() const;
@@ -49,6 +52,7 @@ class served_projection final : public projection_view {
   catch_up runner_;
   std::shared_ptr<storage::table> table_;
   progress progress_;
+  std::optional<error> withdrawn_;
 };
 
 }  // namespace bv::runtime

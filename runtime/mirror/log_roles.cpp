@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "runtime/integrity/log_integrity.hpp"
 #include "runtime/mirror/durable_cell.hpp"
 #include "runtime/order/stored_stamps.hpp"
 #include "runtime/replication/log_start.hpp"
@@ -149,6 +150,7 @@ result<void> prepare_as_mirror(const role_log& log, const std::optional<log_prom
     BV_TRY(check_shard_count(log, stored->cut));
     return truncate_to(log, stored->cut);
   }
+  BV_TRY(check_not_quarantined(log.journal, log.shards));
   mirror_cut first{whole_log(log)};
   if (rejoins && shards_in_epoch(log, *rejoins) == 0) {
     BV_TRY(check_shard_count(log, rejoins->at.cut));

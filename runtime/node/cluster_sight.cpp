@@ -21,7 +21,9 @@ std::vector<std::size_t> cluster_sight::leaderless_for(duration at_least) const 
   return all;
 }
 
-bool cluster_sight::leaderless() const { return !leaderless_for(request_forwarder::leaderless_max).empty(); }
+bool cluster_sight::leaderless() const {
+  return !leaderless_for(request_forwarder::leaderless_max(election_timeout_)).empty();
+}
 
 result<void> cluster_sight::check_members() const {
   if (links_.expelled())
@@ -45,7 +47,7 @@ result<void> cluster_sight::check_members() const {
 }
 
 result<void> cluster_sight::check_leaders() const {
-  const auto shards = leaderless_for(election_max);
+  const auto shards = leaderless_for(election_timeout_);
   if (shards.empty()) return {};
   return failure(error_kind::unavailable, "no_leader",
                  std::to_string(shards.size()) + " of " + std::to_string(shards_.size()) +

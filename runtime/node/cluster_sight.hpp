@@ -16,8 +16,9 @@ class cluster_sight {
  public:
   /// One for each shard.
   using standings = std::vector<std::unique_ptr<shard_standing>>;
-  cluster_sight(const clock& time, const membership& who, const shard_links& links, const standings& shards)
-      : time_(time), membership_(who), links_(links), shards_(shards) {}
+  cluster_sight(const clock& time, const membership& who, const shard_links& links, const standings& shards,
+                duration election_timeout)
+      : time_(time), membership_(who), links_(links), shards_(shards), election_timeout_(election_timeout) {}
 
   /// Each shard is led at this moment, as far as is known here.
   [[nodiscard]] bool leaders_known() const;
@@ -30,15 +31,13 @@ class cluster_sight {
   [[nodiscard]] result<void> check_leaders() const;
 
  private:
-  /// An election that takes longer is likely to come to nothing.
-  static constexpr duration election_max = std::chrono::milliseconds{300};
-
   [[nodiscard]] std::vector<std::size_t> leaderless_for(duration at_least) const;
 
   const clock& time_;
   const membership& membership_;
   const shard_links& links_;
   const standings& shards_;
+  const duration election_timeout_;
 };
 
 }  // namespace bv::runtime

@@ -2,35 +2,14 @@
 
 #include <algorithm>
 #include <functional>
-#include <shared_mutex>
 #include <utility>
 
 #include "base/assert.hpp"
 #include "runtime/log/retention.hpp"
+#include "runtime/order/growth_followers.hpp"
 #include "runtime/shard_of.hpp"
 
 namespace bv::runtime {
-
-struct committed_log::followers : std::enable_shared_from_this<followers> {
-  std::shared_ptr<void> add(event_log::growth_handler grown) {
-    const std::unique_lock lock(mutex);
-    const auto ticket = next_ticket++;
-    by_ticket.emplace_back(ticket, std::move(grown));
-    return std::shared_ptr<void>(nullptr, [all = shared_from_this(), ticket](void*) {
-      const std::unique_lock leave(all->mutex);
-      std::erase_if(all->by_ticket, [&](const auto& entry) { return entry.first == ticket; });
-    });
-  }
-
-  void notify(storage::shard_id shard, const event_kinds& kinds) {
-    const std::shared_lock lock(mutex);
-    for (const auto& [ticket, grown] : by_ticket) grown(shard, kinds);
-  }
-
-  std::shared_mutex mutex;
-  std::vector<std::pair<std::uint64_t, event_log::growth_handler>> by_ticket;  ///< contiguous: each commit calls all
-  std::uint64_t next_ticket = 0;
-};
 
 namespace {
 
@@ -215,6 +194,11 @@ void committed_log::on_led(storage::shard_id shard, bool here) {
   followers_->notify(shard, event_kinds::all());
 }
 
+void committed_log::wake_readers() {
+  for (storage::shard_id shard{0}; shard.value < shards_.size(); shard = shard.next())
+    followers_->notify(shard, event_kinds::all());
+}
+
 std::shared_ptr<void> committed_log::follow(growth_handler grown) { return followers_->add(std::move(grown)); }
 
 std::shared_ptr<void> committed_log::follow_appended(const growth_handler& grown) {
@@ -276,6 +260,7 @@ result<borrowed_page> committed_log::borrow(storage::shard_id shard, storage::ev
 result<borrowed_page> committed_log::borrow(storage::shard_id shard, storage::event_offset after,
                                             std::size_t size_bytes_max, const selection& of) {
   BV_ASSERT(shard.value < shards_.size(), "a reader asks for a shard that does not exist");
+  if (is_quarantined()) return failure(integrity_->check().error());
   borrowed_page page{.events = {}, .through = after, .at_end = after >= end(shard)};
   if (page.at_end) return page;
   const auto kinds = event_kinds::of(of.wanted);
@@ -321,7 +306,7 @@ result<void> committed_log::read_stored(borrowed_page& page, storage::shard_id s
   // Batches of remembered rejections hold no events: read on until the cursor moves.
   while (page.through == after) {
     BV_ASSIGN(auto stored, store_.log->read(shard, next, size_bytes_max));
-    BV_ASSERT(!stored.empty(), "committed events are missing from the journal");
+    const auto first = next;
     const auto entries = std::make_shared<std::vector<storage::log_entry>>(std::move(stored));
     page.owners.push_back(entries);
     for (const auto& entry : *entries) {
@@ -332,6 +317,11 @@ result<void> committed_log::read_stored(borrowed_page& page, storage::shard_id s
       shards_[shard.value]->kinds.learn(seen);
       next = entry.index.next();
     }
+    // The offsets of a replica that continued another history can have a gap.
+    if (next == first)
+      return failure(error_kind::internal, "journal_corrupt",
+                     "the events after offset " + std::to_string(after.value) + " are missing; run `bv admin check`",
+                     "shard " + std::to_string(shard.value));
     if (page.events.empty()) page.owners.clear();
   }
   remember(shard, {page.through, next});
@@ -340,6 +330,7 @@ result<void> committed_log::read_stored(borrowed_page& page, storage::shard_id s
 
 result<std::vector<logged_event>> committed_log::history(const entity_key& entity, std::uint64_t after_version,
                                                          std::size_t count_max) {
+  if (is_quarantined()) return failure(integrity_->check().error());
   const auto shard = shard_of(entity, shards_.size());
   BV_ASSIGN(const auto row, store_.derived->find(shard, entity));
   if (!row || row->version <= after_version) return std::vector<logged_event>{};

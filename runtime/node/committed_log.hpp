@@ -8,6 +8,7 @@
 #include <optional>
 #include <vector>
 
+#include "runtime/integrity/log_integrity.hpp"
 #include "runtime/log/event_log.hpp"
 #include "runtime/log/recent_batches.hpp"
 #include "runtime/node/kinds_index.hpp"
@@ -20,6 +21,8 @@
 
 namespace bv::runtime {
 
+struct growth_followers;
+
 /// The event log of a node: the journal up to what its shards have committed. Threads: any.
 class committed_log final : public event_log, public commit_listener, public storage::batch_memory {
  public:
@@ -27,6 +30,12 @@ class committed_log final : public event_log, public commit_listener, public sto
   static constexpr std::size_t history_batches_max = 10'000;
 
   committed_log(storage::store& store, std::uint16_t shard_count, bool clustered = false);
+
+  /// Reads fail while the node is quarantined. Before the first read.
+  void watch(const log_integrity& integrity) { integrity_ = &integrity; }
+  [[nodiscard]] bool is_quarantined() const { return integrity_ != nullptr && integrity_->is_quarantined(); }
+  /// Calls the handlers of follow() for all shards.
+  void wake_readers();
 
   stamp_tracker& stamps() { return stamps_; }
   /// Null in a cluster.
@@ -102,7 +111,7 @@ class committed_log final : public event_log, public commit_listener, public sto
     std::array<resume_hint, hints_per_shard> hints{};
     std::size_t next_hint = 0;
   };
-  struct followers;
+  using followers = growth_followers;
 
   /// What a reader is after.
   struct selection {
@@ -127,6 +136,7 @@ class committed_log final : public event_log, public commit_listener, public sto
   void remember(storage::shard_id shard, resume_hint hint);
 
   storage::store& store_;
+  const log_integrity* integrity_ = nullptr;
   storage::epoch_index epochs_;
   std::atomic<std::uint64_t> observed_epoch_{0};
   stamp_tracker stamps_;

@@ -14,6 +14,7 @@
 #include "runtime/read_models/projection_runner.hpp"
 #include "runtime/read_models/resumptions.hpp"
 #include "runtime/replicas/cluster_survey.hpp"
+#include "runtime/time/clock_supervisor.hpp"
 
 namespace bv::runtime {
 namespace {
@@ -48,15 +49,17 @@ node::parts::parts(caf::actor_system& actors, storage::store& disk, const clock&
   load_stamps(log.stamps(), store);
   if (const auto stamp = log.stamps().clock().latest(); stamp > time.now() + std::chrono::minutes{1})
     options.notes({note_level::warning, "the journal has batches stamped " + to_rfc3339(stamp) +
-                                            ", which is in the future; check the clock. Until then, retention and "
-                                            "restoring to a point in time treat new events as written at that time"});
+                                            ", which is in the future; check the clock. Until then, "
+                                            "trace search treats new events as written at that time"});
 }
 
 /// What lasts goes before what passes.
 result<void> node::parts::health() const {
   if (stopping) return failure(error_kind::unavailable, "stopping", "the node is stopping");
   if (const auto why = mailer.why_failed()) return failure(error_kind::unavailable, why->code, why->message);
+  BV_TRY(integrity.check());
   if (sight) BV_TRY(sight->check_members());
+  if (sight && options.supervisor) BV_TRY(options.supervisor->health());
   if (mirrored && ready) BV_TRY(mirrored->health());
   if (!ready) return failure(error_kind::unavailable, "recovering", "the shards are recovering");
   if (sight) BV_TRY(sight->check_leaders());
@@ -71,11 +74,13 @@ node::node(caf::actor_system& system, storage::store& store, const clock& time, 
                                   std::make_shared<served_projection>(rules->name(), parts_->log, rules->is_remote()));
   if (parts_->options.mirror != nullptr) parts_->spawn_mirror();
   parts_->spawn_shards();
+  parts_->watch_integrity();
   if (parts_->starts_passive())
     fence(parts_->options.passive.value_or(
         error{error_kind::unavailable, "region_read_only", "this region follows the primary and accepts no writes"}));
   parts_->spawn_facts_rounds();
   parts_->spawn_time_closer();
+  if (parts_->options.supervisor) parts_->supervise_clock();
 }
 
 /// Decisions look up what projections hold. In a cluster a shard serves
@@ -110,6 +115,8 @@ void node::start(std::function<void(result<void>)> ready) {
 }
 
 bool node::ready() const {
+  if (parts_->integrity.is_quarantined()) return false;
+  if (parts_->sight && parts_->options.supervisor && !parts_->options.supervisor->health()) return false;
   return parts_->ready && parts_->knows_facts && !parts_->stopping && !parts_->mailer.failed &&
          (!parts_->sight || parts_->sight->leaders_known()) && (!parts_->mirrored || parts_->mirrored->health());
 }
@@ -200,8 +207,8 @@ cluster_status node::cluster() const {
   return seen;
 }
 
-cluster_status node::survey(duration at_most) const {
-  return parts_->links ? surveyed(cluster(), parts_->links->survey(at_most)) : cluster();
+cluster_status node::survey(duration at_most, std::uint64_t facts_request) const {
+  return parts_->links ? surveyed(cluster(), parts_->links->survey(at_most, facts_request)) : cluster();
 }
 
 void node::level(duration at_most, std::function<void(result<void>)> done) { parts_->level(at_most, std::move(done)); }

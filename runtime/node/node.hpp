@@ -37,14 +37,18 @@ class actor_system_config;
 
 namespace bv::runtime {
 
+class clock_supervisor;
 class durable_cell;
 class ephemeral_channel;
 class inspector;
+class log_integrity;
 class log_source;
 class mirror;
 class pending_events;
 class read_model_control;
 class tracer;
+struct log_check_options;
+struct log_check_report;
 
 /// CAF's scheduler as production runs it. The simulator brings an actor_system of its own instead.
 class scheduler {
@@ -74,6 +78,8 @@ struct cluster_options {
   /// The others have proven that this node must not go on: it is to be stopped, and its folder not to be started again.
   /// Called once, on some thread; must not block. Errors: `data_folder_copied`, `name_changed`.
   std::function<void(const error&)> on_expelled = [](const error&) {};
+  /// Answers a survey that has a `facts_request`. Called on any thread; must not block. May be empty.
+  std::function<std::string(std::uint64_t facts_request)> facts = {};
 };
 
 struct node_options {
@@ -105,6 +111,10 @@ struct node_options {
   std::function<result<void>(std::string_view type)> check_type = {};
   /// A later start may have other handlers, so the events of event_handler::optional_types() must wait for it.
   bool handlers_can_change = false;
+  /// Without a cluster: how often the scrub reads a part of each shard. 0: never. Replicas use their group's options.
+  duration scrub_interval = {};
+  /// Of the node's clock, and must outlive the node. Null: the clock is trusted.
+  clock_supervisor* supervisor = nullptr;
 };
 
 /// The runtime of one node over a store: its shards, followers of the log, and the way to them. Everything that is
@@ -126,8 +136,13 @@ class node {
   /// For whoever sends requests: nothing, or the one reason not to send them here. Elections that go on are none:
   /// requests wait for their end. All are of kind `unavailable`: `stopping`; `not_a_member`: the cluster has removed
   /// this node, for ever; what the disk refused a write with, as `disk_full`; `no_majority`; `no_leader`; `recovering`;
-  /// `region_catching_up`: a mirror has no complete cut yet.
+  /// `region_catching_up`: a mirror has no complete cut yet; `clock_skewed`.
   [[nodiscard]] result<void> health() const;
+
+  /// While it is quarantined, health() and all requests fail with `replica_diverged`, and so may start().
+  [[nodiscard]] const log_integrity& integrity() const;
+  /// Runs check_replicas() on this node's log and those of all members. Blocks. Not for the simulator.
+  result<log_check_report> check_log(const std::string& own_name, const log_check_options& options);
 
   gateway& entities();
   event_log& events();
@@ -150,7 +165,7 @@ class node {
   [[nodiscard]] cluster_status cluster() const;
   /// The same, after all nodes that are reached were asked how they stand: each shard as its leader sees it.
   /// Blocks, `at_most` so long if one of them does not answer. Not for the simulator.
-  [[nodiscard]] cluster_status survey(duration at_most) const;
+  [[nodiscard]] cluster_status survey(duration at_most, std::uint64_t facts_request = 0) const;
   /// Null if the node is alone.
   [[nodiscard]] const membership* members() const;
   /// Likewise.

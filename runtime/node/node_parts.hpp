@@ -19,10 +19,10 @@
 #include "runtime/mirror/node_source.hpp"
 #include "runtime/node/cluster_sight.hpp"
 #include "runtime/node/committed_log.hpp"
-#include "runtime/node/durable_mailer.hpp"
 #include "runtime/node/node.hpp"
 #include "runtime/node/router.hpp"
 #include "runtime/read_models/control.hpp"
+#include "runtime/replicas/durable_mailer.hpp"
 #include "runtime/replicas/shard_actor.hpp"
 #include "runtime/stored_data/upcasting_log.hpp"
 #include "runtime/tracing/tracer.hpp"
@@ -40,6 +40,8 @@ struct node::parts {
   const aggregate_types types;
   const std::shared_ptr<flight_recorder> flight;
   const std::shared_ptr<tracer> tracing;
+  log_integrity integrity{*store.log, options.shards};
+  batch_fetcher fetcher{options.seed};
   router ways;
   committed_log log;
   storage::cursor_writer cursors{*store.log, [this] { return std::max(log.stamps().clock().latest(), time.now()); }};
@@ -67,8 +69,9 @@ struct node::parts {
   std::vector<caf::actor> followers;
   std::map<std::string, caf::actor, std::less<>> projection_runners;
   std::atomic<bool> ready{false};
-  std::atomic<bool> knows_facts{false};  ///< what decisions look up was level once
-  std::function<void()> serve_alone;     ///< called once that is so, if the node is alone
+  std::atomic<bool> knows_facts{false};     ///< what decisions look up was level once
+  std::function<void()> serve_alone;        ///< called once that is so, if the node is alone
+  std::function<void()> on_clock_set_back;  ///< of the startup task; used on the actor `rounds`
   std::atomic<bool> stopping{false};
   std::mutex beginning_or_end;  ///< of the followers: a node may be stopped while it starts
   std::atomic<bool> stopped{false};
@@ -81,6 +84,11 @@ struct node::parts {
   void start_shards(std::function<void(result<void>)> started);
   void spawn_facts_rounds();
   void spawn_time_closer();
+  void watch_integrity();
+  void scrub_later(const caf::actor& worker, storage::shard_id shard);
+  void report_damage(storage::shard_id shard, storage::log_index index);
+  void supervise_clock();
+  void tick_supervisor();
   /// Runs the startup task on the actor `rounds`. In a cluster, it first waits until the read models are current.
   void run_startup_task(std::function<void()> attempted, bool current);
   /// As the node's.

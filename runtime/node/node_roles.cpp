@@ -55,6 +55,7 @@ void node::parts::spawn_mirror() {
 
 void node::parts::close_cut(bool with_cursors, std::function<void(result<mirror_cut>)> done) {
   if (stopping) return done(failure(error_kind::unavailable, "stopping", "the node is stopping"));
+  if (const auto usable = integrity.check(); !usable) return done(failure(usable.error()));
   if (mirrored) {
     auto applied = with_cursors ? mirrored->applied_with_cursors() : mirror_cut{mirrored->applied()};
     if (applied.cut.causal) return done(std::move(applied));

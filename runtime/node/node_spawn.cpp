@@ -12,12 +12,14 @@
 #include "runtime/node/node_parts.hpp"
 #include "runtime/node/retention_runner.hpp"
 #include "runtime/node/time_closer.hpp"
+#include "runtime/order/stored_stamps.hpp"
 #include "runtime/random.hpp"
 #include "runtime/read_models/members_projection.hpp"
 #include "runtime/read_models/projection_runner.hpp"
 #include "runtime/replicas/cursor_announcer.hpp"
 #include "runtime/replicas/facts_watch.hpp"
 #include "runtime/replication/log_start.hpp"
+#include "runtime/time/clock_supervisor.hpp"
 
 namespace bv::runtime {
 namespace {
@@ -45,7 +47,8 @@ shard_actor::environment node::parts::environment_of(storage::shard_id shard) {
   if (mirrored) around.mirrored = &mirrored->log_of(shard);
   if (!options.cluster) return around;
   const auto& cluster = *options.cluster;
-  around.cluster.emplace(cluster_place{cluster.self.node, *links, cluster.group, permits, log.stamps()});
+  around.cluster.emplace(
+      cluster_place{cluster.self.node, *links, cluster.group, permits, log.stamps(), integrity, fetcher});
   around.standing = standings[shard.value].get();
   if (founded_by(cluster.founded, cluster.self.node))
     around.beginning = {bootstrap_members(shard, cluster.founded), node_id{cluster.founded.history}};
@@ -77,9 +80,11 @@ void node::parts::spawn_shards() {
       if (const auto raised = links->features().raise(level_of(feature::causal_order)); !raised)
         options.notes({note_level::error, describe(raised.error())});
     known.feature_level = [this] { return links->features().level(); };
-    sight.emplace(time, *who, *links, standings);
+    sight.emplace(time, *who, *links, standings,
+                  std::chrono::milliseconds{options.cluster->group.consensus.election_timeout_ms});
     links->carry(ephemeral);
     links->on_expelled(options.cluster->on_expelled);
+    links->answer_facts_with(options.cluster->facts);
     links->answer_with(
         [this] { return status_of(options.cluster->self.node, options.cluster->readiness(), standings); });
   }
@@ -101,7 +106,7 @@ void node::parts::spawn_shards() {
   if (!links) return;
   ways.watch(links->stood_still());
   links->connect(mailer.shards);
-  followers.push_back(system.spawn<cursor_announcer>(deployments_of(), *links));
+  followers.push_back(system.spawn<cursor_announcer>(deployments_of(), *links, integrity));
   links->watch(followers.back());
   who->follow([this](const membership::view_ptr& now) {
     for (const auto& shard : mailer.shards) caf::anon_send(shard, members_changed{now});
@@ -135,6 +140,25 @@ void node::parts::spawn_time_closer() {
   if (!links) return;
   links->stamp_with(log.stamps().clock(), closer);
   links->watch(closer);
+}
+
+/// A mirror shares the supervisor with its region's local node, which drives it.
+void node::parts::supervise_clock() {
+  auto& supervisor = *options.supervisor;
+  supervisor.set_last_write(last_write_time(*store.log, options.shards));
+  if (mirrored) return supervisor.set_follower();
+  if (links) {
+    links->supervise_with(supervisor);
+    who->follow(
+        [&supervisor](const membership::view_ptr& view) { supervisor.set_member_count(view->state.nodes.size()); });
+  }
+  caf::anon_send(rounds, run_action{[this] { tick_supervisor(); }});
+}
+
+void node::parts::tick_supervisor() {
+  if (stopping) return;
+  if (options.supervisor->tick() && on_clock_set_back) on_clock_set_back();
+  caf::delayed_anon_send(rounds, clock_supervisor::tick_interval, run_action{[this] { tick_supervisor(); }});
 }
 
 void node::parts::spawn_facts_rounds() {
@@ -185,7 +209,13 @@ void node::parts::run_startup_task(std::function<void()> attempted, bool current
     const auto found = known.by_name.find(name);
     return found == known.by_name.end() ? nullptr : found->second;
   };
-  schedule({}, [this, host = startup_host{ways, find_view, schedule, std::move(attempted)}] { options.startup(host); });
+  const startup_host host{ways,
+                          find_view,
+                          schedule,
+                          std::move(attempted),
+                          [this] { return time.now(); },
+                          [this](std::function<void()> action) { on_clock_set_back = std::move(action); }};
+  schedule({}, [this, host] { options.startup(host); });
 }
 
 result<void> node::parts::spawn_followers() {
@@ -228,7 +258,8 @@ result<void> node::parts::spawn_followers() {
     for (const auto& [name, runner] : projection_runners) read_models.push_back(runner);
     followers.push_back(system.spawn<retention_runner>(retention_runner::environment{
         store, log, time, mailer.shards, recoverers.back(), options.handlers, links ? &links->features() : nullptr,
-        options.notes, options.retention, erasable, ways, std::move(holders), std::move(read_models)}));
+        options.notes, options.retention, erasable, ways, std::move(holders), std::move(read_models),
+        [this] { return !options.supervisor || options.supervisor->allows_deletion(); }}));
   }
   follow_runners runners;
   for (const auto& [name, runner] : projection_runners)

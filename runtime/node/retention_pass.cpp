@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "runtime/order/stored_stamps.hpp"
 #include "storage/batch.hpp"
 #include "storage/log_rules.hpp"
 
@@ -116,8 +117,8 @@ result<std::vector<storage::log_entry>> retention_pass::next_page(log_index afte
   const auto expired = [&](const storage::log_entry& one) -> result<bool> {
     BV_ASSIGN(const auto batch, storage::batch_reader::open(one.data));
     // Control batches have no time of their own.
-    return one.index <= end_ &&
-           (batch.is_control() || one.index <= around_.meter.overdue || batch.written_at() <= now_ - around_.rule.keep);
+    return one.index <= end_ && (batch.is_control() || one.index <= around_.meter.overdue ||
+                                 aging_since(log, around_.shard, batch, now_) <= now_ - around_.rule.keep);
   };
   if (!page.empty()) {
     BV_ASSIGN(const bool begins, expired(page.front()));
@@ -157,7 +158,7 @@ result<timestamp> retention_pass::written_at(log_index index) {
   BV_ASSIGN(const auto entries, around_.store.log->read(around_.shard, index, 1));
   if (entries.empty()) return storage::missing_batch(around_.shard, index);
   BV_ASSIGN(const auto batch, storage::batch_reader::open(entries.front().data));
-  return state_times_[index] = batch.written_at();
+  return state_times_[index] = aging_since(*around_.store.log, around_.shard, batch, now_);
 }
 
 result<retention_pass::found> retention_pass::look_for_states() {

@@ -48,6 +48,7 @@ void retention_runner::begin_round() {
   at_ = 0;
   dropped_bytes_ = 0;
   if (around_.features && !around_.features->speaks(feature::retention)) return rest();
+  if (around_.log.is_quarantined() || !around_.clock_allows_deletion()) return rest();
   if (!holders_current_ && !around_.holders.empty()) return await_holders();
   // Built-in rules exist on every node. Where their types are not in use, a round is this one step.
   in_background([this] {
@@ -111,7 +112,7 @@ void retention_runner::begin_place() {
   if (current.erases) {
     if (around_.features && !around_.features->speaks(feature::deletion)) return end_round();
     erasure_.emplace(erasure_pass::environment{around_.store, current.shard, around_.erasable, followers_},
-                     around_.time.now() - around_.wanted.way_back);
+                     around_.time.now(), around_.wanted.way_back);
     return go_on();
   }
   pass_.emplace(retention_pass::environment{around_.store, current.shard, current.rule, current.meter, followers_},
@@ -183,6 +184,9 @@ void retention_runner::on_states(const retention_step& seen) {
 }
 
 void retention_runner::drop() {
+  if (around_.log.is_quarantined()) return next();
+  if (next_erasure_ > around_.time.now() + around_.wanted.way_back + std::chrono::minutes{1})
+    next_erasure_ = {};  // the clock was corrected
   if (erasure_ && around_.time.now() < next_erasure_) return next();
   step([this] { return erasure_ ? erasure_->drop() : pass_->drop(); },
        [this](const auto& done) {

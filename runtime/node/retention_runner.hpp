@@ -48,6 +48,7 @@ class retention_runner final : public mailed_actor {
     gateway& entities;
     std::vector<holder> holders;
     std::vector<caf::actor> read_models;  ///< their runners
+    std::function<bool()> clock_allows_deletion = [] { return true; };
   };
 
   retention_runner(caf::actor_config& config, environment around);

@@ -20,6 +20,7 @@ void router::connect(std::vector<caf::actor> shards, std::vector<shard_metrics*>
 }
 
 result<void> router::check(const entity_key& who) const {
+  if (integrity_ && integrity_->is_quarantined()) return integrity_->check();
   if (types_.contains(who.type())) return check_type_ ? check_type_(who.type()) : result<void>();
   return failure(error_kind::not_found, "unknown_type",
                  "there is no aggregate type '" + std::string(who.type()) + "' on this node", "type");
@@ -89,6 +90,7 @@ void router::view(view_request request, view_handler answer) {
 }
 
 void router::when_current(timestamp deadline, std::function<void(result<void>)> done) {
+  if (integrity_ && integrity_->is_quarantined()) return done(integrity_->check());
   if (leaderless_()) return done(failure(request_forwarder::no_leader()));
   const auto at_most =
       deadline == timestamp{} ? current_within_max : std::min(deadline - time_.now(), current_within_max);

@@ -9,6 +9,7 @@
 #include "runtime/clock.hpp"
 #include "runtime/cluster/standstill.hpp"
 #include "runtime/gateway.hpp"
+#include "runtime/integrity/log_integrity.hpp"
 #include "runtime/limits.hpp"
 #include "runtime/metrics.hpp"
 #include "runtime/shard_of.hpp"
@@ -25,6 +26,8 @@ class router final : public gateway {
   void connect(std::vector<caf::actor> shards, std::vector<shard_metrics*> measured);
   /// In a cluster, where another node may answer what this one has not read yet.
   void watch(const standstill& of) { stood_still_ = &of; }
+  /// Requests fail while the node is quarantined. Before the first request.
+  void watch(const log_integrity& integrity) { integrity_ = &integrity; }
   /// The node's facts_rounds. `leaderless`: nobody has led some shard for so long that there is no use in waiting.
   void connect(caf::actor facts, std::function<bool()> leaderless) {
     facts_ = std::move(facts);
@@ -62,6 +65,7 @@ class router final : public gateway {
   caf::actor facts_;
   std::function<bool()> leaderless_;
   const standstill* stood_still_ = nullptr;
+  const log_integrity* integrity_ = nullptr;
   std::function<result<void>()> readable_;
   std::function<result<void>(std::string_view)> check_type_;
   error fence_error_;  ///< written once, between the two flags

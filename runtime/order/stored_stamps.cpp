@@ -1,6 +1,7 @@
 #include "runtime/order/stored_stamps.hpp"
 
 #include "base/mutation.hpp"
+#include "storage/backup/restore_point.hpp"
 #include "storage/batch.hpp"
 
 namespace bv::runtime {
@@ -11,7 +12,8 @@ constexpr std::string_view stamp_floor_cursor = "replication/stamp_floor";
 
 struct stamped_prefix {
   storage::log_index last;
-  timestamp stamp;  ///< of its last batch with records; 0 if there is none
+  timestamp stamp;                  ///< of its last batch with records; 0 if there is none
+  storage::log_index stamped = {};  ///< that batch
 };
 
 /// The log up to `last`, without the batches at its end that are stamped after `time`.
@@ -23,7 +25,7 @@ result<stamped_prefix> prefix_until(storage::journal& journal, storage::shard_id
     if (page.empty()) continue;
     BV_ASSIGN(const auto batch, storage::batch_reader::open(page.front().data));
     if (batch.is_control()) continue;
-    if (batch.written_at() <= time) return stamped_prefix{last, batch.written_at()};
+    if (batch.written_at() <= time) return stamped_prefix{last, batch.written_at(), index};
     last.value = index.value - 1;
   }
   return stamped_prefix{last, {}};
@@ -37,6 +39,41 @@ void note_stamp_floor(storage::journal& journal, timestamp time) {
 
 timestamp newest_stamp(storage::journal& journal, storage::shard_id shard) {
   return prefix_until(journal, shard, journal.bounds(shard).last, end_of_time).value_or(stamped_prefix{}).stamp;
+}
+
+timestamp last_write_time(storage::journal& journal, std::uint16_t shard_count) {
+  stamped_prefix newest;
+  storage::shard_id newest_shard;
+  for (std::uint16_t i = 0; i < shard_count; ++i) {
+    const storage::shard_id shard{i};
+    const auto whole = prefix_until(journal, shard, journal.bounds(shard).last, end_of_time);
+    if (!whole || whole->stamp <= newest.stamp) continue;
+    newest = *whole;
+    newest_shard = shard;
+  }
+  if (newest.stamp == timestamp{}) return {};
+  const auto page = journal.read(newest_shard, newest.stamped, 1);
+  if (!page || page->empty()) return {};
+  const auto batch = storage::batch_reader::open(page->front().data);
+  return batch ? storage::wall_time_of(*batch) : timestamp{};
+}
+
+timestamp aging_since(storage::journal& journal, storage::shard_id shard, const storage::batch_reader& batch,
+                      timestamp now) {
+  const auto possible_max = now + std::chrono::minutes{1};
+  if (batch.written_at() <= possible_max) return batch.written_at();
+  const auto last = journal.bounds(shard).last;
+  auto index = batch.index();
+  auto time = storage::wall_time_of(batch);
+  // Any later batch gives an upper bound, so the steps can double.
+  for (std::uint64_t step = 1; time == timestamp{} || time > possible_max; step *= 2) {
+    if (index >= last) return batch.written_at();
+    index.value = std::min(index.value + step, last.value);
+    const auto page = journal.read(shard, index, 1);
+    if (!page || page->empty()) continue;
+    if (const auto later = storage::batch_reader::open(page->front().data)) time = storage::wall_time_of(*later);
+  }
+  return time;
 }
 
 void load_stamps(stamp_tracker& stamps, storage::store& store) {

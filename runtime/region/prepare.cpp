@@ -1,6 +1,7 @@
 // The offline half of a role change. Each step can be repeated, and stores the next one when it is complete.
 #include <utility>
 
+#include "base/assert.hpp"
 #include "runtime/mirror/durable_cell.hpp"
 #include "runtime/region/control/lost_export.hpp"
 #include "runtime/region/control/record.hpp"

@@ -12,6 +12,7 @@
 #include "runtime/cluster/features.hpp"
 #include "runtime/log/gathering.hpp"
 #include "runtime/mailed_actor.hpp"
+#include "runtime/mirror/durable_cell.hpp"
 #include "runtime/mirror/forced_promotion.hpp"
 #include "runtime/random.hpp"
 #include "runtime/region/control/controller.hpp"
@@ -20,6 +21,7 @@
 #include "runtime/region/follow/log_exchange.hpp"
 #include "runtime/region/merge/merger.hpp"
 #include "runtime/run_action.hpp"
+#include "runtime/time/clock_supervisor.hpp"
 
 namespace bv::runtime::region {
 namespace {
@@ -65,10 +67,15 @@ struct site::parts {
        .log_frame = [this](node_id from, bytes frame,
                            frame_credit credit) { exchange->on_frame(from, std::move(frame), std::move(credit)); },
        .link_down = [this](node_id other) { exchange->on_link_down(other); },
-       .clock_reading = [this](node_id from, timestamp sent_at) { exchange->on_clock_reading(from, sent_at); }}};
+       .clock_reading =
+           [this](node_id from, timestamp sent_at) {
+             exchange->on_clock_reading(from, sent_at);
+             if (supervisor) supervisor->on_region_time(sent_at);
+           }}};
   exchange_options exchange_settings;
   std::vector<std::shared_ptr<const aggregate_type>> aggregates;  ///< of the main node
   node* main = nullptr;
+  clock_supervisor* supervisor = nullptr;  ///< of a follower
   storage::store local_store;
   std::unique_ptr<merger> merging;
   std::unique_ptr<node> local;
@@ -175,6 +182,7 @@ struct site::parts {
                         .aggregates = {decision::make_type()},
                         .notes = of_main.notes,
                         .cluster = std::exchange(of_main.cluster, std::nullopt)};
+    chosen.supervisor = supervisor = of_main.supervisor;
     merging->configure_local(chosen);
     local = std::make_unique<node>(host.system, local_store, host.time, std::move(chosen));
     return {};
@@ -217,6 +225,9 @@ result<void> site::configure(node_options& options) {
   const auto& state = self.prepared.stored;
   for (const auto& made : state.record)
     if (!made.planned) set_forced_promotion(options.settings, {made.epoch, timestamp{made.cut_ns}});
+  if (options.cluster)
+    options.cluster->founded.region_role =
+        self.follows() ? frames::region_role::follower : frames::region_role::primary;
   self.aggregates = options.aggregates;
   self.exchange_settings = {
       .name = link_name(self.options.node, self.options.region),
@@ -256,6 +267,7 @@ void site::attach(node& main) {
                               .types = std::move(types),
                               .time = host.time,
                               .cell = host.folder.cell(state_cell),
+                              .addresses = host.folder.cell(addresses_cell),
                               .journal = *host.store.log,
                               .main = main,
                               .cluster = cluster_node(),
@@ -274,6 +286,8 @@ void site::attach(node& main) {
 result<void> site::start(std::function<void(result<void>)> ready) {
   auto& self = *parts_;
   const auto name = link_name(self.options.node, self.options.region);
+  const auto addresses = self.host.folder.cell(addresses_cell).read().value_or(std::nullopt);  // they are learned again
+  self.peers.set_gate({self.follows(), addresses.value_or(bytes()), self.options.nodes});
   BV_TRY(self.host.links.start({.node = link_id(name),
                                 .cluster = link_id(self.options.deployment).value,
                                 .name = name,

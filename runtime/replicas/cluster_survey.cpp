@@ -41,6 +41,7 @@ shard_status status_of(const shard_standing& one) {
   return {.leader = node_id{one.leader.load(relaxed)},
           .serving = one.serving.load(relaxed),
           .term = storage::term_number{storage::term_within_epoch(storage::term_number{one.term.load(relaxed)})},
+          .leader_changes = one.leader_changes.load(relaxed),
           .committed = storage::log_index{one.committed.load(relaxed)},
           .taken_in = storage::log_index{one.taken_in.load(relaxed)},
           .repairing = one.repairing.load(relaxed),
@@ -77,6 +78,7 @@ void add_own_word(const survey_answers& said, peer_status& to) {
   to.tells = !says_nothing(found->second);
   to.unready_code = status.code;
   to.unready = status.message;
+  to.facts = status.facts;
 }
 
 bool lives(node_id who, const survey_answers& said) {

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "runtime/integrity/log_integrity.hpp"
 #include "runtime/log/deployments.hpp"
 #include "runtime/mailed_actor.hpp"
 #include "runtime/replicas/shard_links.hpp"
@@ -12,12 +13,12 @@ namespace bv::runtime {
 /// so a node that was absent would take over an idle shard from an old position. Takes peer_link.
 class cursor_announcer final : public mailed_actor {
  public:
-  cursor_announcer(caf::actor_config& config, deployments deployed, shard_links& links)
-      : mailed_actor(config), deployed_(std::move(deployed)), links_(links) {}
+  cursor_announcer(caf::actor_config& config, deployments deployed, shard_links& links, const log_integrity& integrity)
+      : mailed_actor(config), deployed_(std::move(deployed)), links_(links), integrity_(integrity) {}
 
   caf::behavior make_behavior() override {
     return {[this](const peer_link& link) {
-      if (!link.up) return;
+      if (!link.up || integrity_.is_quarantined()) return;
       const auto sent =
           deployed_.announce([&](storage::shard_id shard, const std::string& name, storage::event_offset offset) {
             links_.send(link.peer, shard, frames::cursor{name, offset.value});
@@ -30,6 +31,7 @@ class cursor_announcer final : public mailed_actor {
  private:
   const deployments deployed_;
   shard_links& links_;
+  const log_integrity& integrity_;
 };
 
 }  // namespace bv::runtime

@@ -27,7 +27,7 @@ void heartbeat_timer::tick_shards() {
   if (!last_.expired()) links_.flush();
   const auto now = links_.begin_heartbeat();
   last_ = now;
-  if (links_.features().speaks(feature::resting_groups)) links_.greet();
+  if (links_.features().speaks(feature::resting_groups) || links_.supervisor()) links_.greet();
   for (std::uint16_t i = 0; i < shards_.size(); ++i) {
     const storage::shard_id shard{i};
     if (links_.has_heard_leader(shard) || (rests_(shard) && (heartbeat_number_ + i) % heartbeats_of_rest != 0))

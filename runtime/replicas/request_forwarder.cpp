@@ -72,7 +72,7 @@ void request_forwarder::deliver(request what) {
   const auto at = waiting_.emplace(number, waiting_request{std::move(what), {}, now, first_pause}).first;
   if (leader_.value > 0) {
     send(number, at->second);
-  } else if (now - leaderless_since_ > leaderless_max) {
+  } else if (now - leaderless_since_ > leaderless_max(around_.election_timeout)) {
     finish(at, failure(no_leader()));
   }
 }
@@ -150,7 +150,7 @@ void request_forwarder::on_link(node_id peer, bool up) {
 
 void request_forwarder::tick() {
   const auto now = around_.time.now();
-  const bool leaderless = leader_.value == 0 && now - leaderless_since_ > leaderless_max;
+  const bool leaderless = leader_.value == 0 && now - leaderless_since_ > leaderless_max(around_.election_timeout);
   if (leader_ == self_) release_here();
   for (const auto number : numbers()) {
     const auto found = waiting_.find(number);

@@ -10,6 +10,7 @@
 #include "base/schema/cluster/frames.hpp"
 #include "runtime/cluster/interconnect.hpp"
 #include "runtime/flight_recorder.hpp"
+#include "runtime/replication/options.hpp"
 #include "runtime/shards/shard.hpp"
 
 namespace bv::runtime {
@@ -37,6 +38,7 @@ class request_forwarder {
     /// Deals with a request here: this node leads now.
     std::function<void(request)> serve_here;
     tracer* tracing = nullptr;  ///< null: nothing is traced
+    duration election_timeout = std::chrono::milliseconds{replication::consensus_options{}.election_timeout_ms};
   };
   /// `first_number`: whatever an earlier process of this node may have used must not come again.
   request_forwarder(node_id self, std::uint64_t first_number, environment around);
@@ -59,8 +61,8 @@ class request_forwarder {
     return leader_.value == 0 ? std::optional(leaderless_since_) : std::nullopt;
   }
 
-  /// An election takes a few hundred milliseconds; whoever finds none in this time is on the wrong side of a cut.
-  static constexpr duration leaderless_max = std::chrono::milliseconds{1500};
+  /// Enough for two rounds of an election. A node that finds no leader in this time is probably in a minority.
+  static constexpr duration leaderless_max(duration election_timeout) { return 5 * election_timeout; }
   static error no_leader();
   /// Answers one with `why`.
   void refuse(request what, const error& why);

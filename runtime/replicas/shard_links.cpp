@@ -7,6 +7,7 @@
 
 #include "base/mutation.hpp"
 #include "runtime/cluster/ephemeral_channel.hpp"
+#include "runtime/time/clock_supervisor.hpp"
 
 namespace bv::runtime {
 
@@ -137,12 +138,14 @@ void shard_links::on_link_up(const node_hello& to) {
     if (to.cluster != 0) expelled_ = false;
   }
   if (to.cluster == 0) return membership_.waits(to);
+  if (supervisor_) supervisor_->on_link(to.node, true);
   if (ephemeral_) ephemeral_->on_link_up(to.node);
   tell_all({to.node, true});
 }
 
 void shard_links::on_link_down(node_id to) {
   clocks_.forget(to);
+  if (supervisor_) supervisor_->on_link(to, false);
   if (stamps_) stamps_->correct(clocks_.correction());
   membership_.waits_no_more(to);
   {
@@ -160,7 +163,7 @@ void shard_links::tell_all(const peer_link& news) {
   for (const auto& watcher : watchers_) caf::anon_send(watcher, news);
 }
 
-frames::welcome shard_links::welcome_for(node_id who, std::uint64_t question) const {
+frames::welcome shard_links::welcome_for(node_id who, std::uint64_t question, std::uint64_t facts_request) const {
   const auto known = membership_.now();
   auto there = reached();
   there.push_back(self());
@@ -179,19 +182,20 @@ frames::welcome shard_links::welcome_for(node_id who, std::uint64_t question) co
   if (question == 0) return said;
   said.status = own_status_();
   said.status.question = question;
+  if (facts_request != 0 && own_facts_) said.status.facts = own_facts_(facts_request);
   return said;
 }
 
-survey_answers shard_links::survey(duration at_most) {
+survey_answers shard_links::survey(duration at_most, std::uint64_t facts_request) {
   const auto me = self().node;
   std::vector<node_id> others;
   for (const auto& one : reached())
     if (one.cluster != 0) others.push_back(one.node);
   const auto question = survey_.begin(others);
   for (const auto who : others)
-    net_.send(who, frames::encode(frames::frame{0, frames::ask_charter{me.value, question}}));
+    net_.send(who, frames::encode(frames::frame{0, frames::ask_charter{me.value, question, facts_request}}));
   auto said = survey_.end(question, at_most);
-  said.insert_or_assign(me, welcome_for(me, question));
+  said.insert_or_assign(me, welcome_for(me, question, facts_request));
   return said;
 }
 
@@ -201,7 +205,7 @@ void shard_links::on_frame(node_id from, bytes data, frame_credit credit) {
   if (!read) return note_unreadable(from, describe(read.error()));
   if (arrived.shard >= shards_.size()) return note_unreadable(from, "no shard has that number");
   if (const auto* const asked = std::get_if<frames::ask_charter>(&arrived.content)) {
-    net_.send(from, frames::encode(frames::frame{0, welcome_for(from, asked->question)}));
+    net_.send(from, frames::encode(frames::frame{0, welcome_for(from, asked->question, asked->facts_request)}));
     return;
   }
   // Who reads the log from its start passes through the members of long ago, and may have forgotten the very leader
@@ -241,6 +245,7 @@ std::vector<node_id> shard_links::fallen_silent() {
 }
 
 void shard_links::on_heartbeat(node_id from, frames::beat what, const frame_credit& credit) {
+  if (supervisor_) supervisor_->on_heartbeat(from, what);
   if (what.clock_ns != 0) clocks_.hear(from, timestamp{what.clock_ns}, time_.now());
   if (stamps_) stamps_->correct(clocks_.correction());
   {

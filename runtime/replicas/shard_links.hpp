@@ -63,10 +63,19 @@ class shard_links final : public interconnect_listener, public gossip {
     stamps_ = &clock;
     closer_ = std::move(closer);
   }
+  /// Heartbeats carry the clocks that `supervisor` compares. Before start().
+  void supervise_with(clock_supervisor& supervisor) {
+    supervisor_ = &supervisor;
+    collector_->supervise_with(supervisor);
+  }
+  /// May be null.
+  [[nodiscard]] const clock_supervisor* supervisor() const { return supervisor_; }
   /// Connects `channel` to the other nodes; before start(). It must outlive the links' last call.
   void carry(ephemeral_channel& channel) { ephemeral_ = &channel; }
   /// What others hear who ask how this node stands; before start().
   void answer_with(std::function<frames::node_status()> own) { own_status_ = std::move(own); }
+  /// Likewise; see cluster_options::facts.
+  void answer_facts_with(std::function<std::string(std::uint64_t)> source) { own_facts_ = std::move(source); }
   /// Called once when the others have proven that this node must not go on; before start().
   void on_expelled(std::function<void(const error&)> told) { on_expelled_ = std::move(told); }
   /// Begins to speak with the others: the members, and, as long as the log has not said who they are, with `seeds`.
@@ -114,7 +123,7 @@ class shard_links final : public interconnect_listener, public gossip {
   /// What the nodes that are reached say of themselves.
   [[nodiscard]] std::vector<node_hello> reached() const;
   /// Asks all members that are reached how they stand, and waits for their answers, this node's among them.
-  survey_answers survey(duration at_most);
+  survey_answers survey(duration at_most, std::uint64_t facts_request = 0);
   /// When that node's clock said so, or before, this node's said `moment`.
   [[nodiscard]] timestamp by_clock_of(node_id there, timestamp moment) const { return clocks_.at_least(there, moment); }
   /// As this node introduces itself now.
@@ -160,7 +169,7 @@ class shard_links final : public interconnect_listener, public gossip {
   [[nodiscard]] bool speaks_with(node_id who) const;
   /// Without the lock.
   void dial_all(const members::state& cluster);
-  [[nodiscard]] frames::welcome welcome_for(node_id who, std::uint64_t question) const;
+  [[nodiscard]] frames::welcome welcome_for(node_id who, std::uint64_t question, std::uint64_t facts_request) const;
   void tell_all(const peer_link& news);
   void on_heartbeat(node_id from, frames::beat what, const frame_credit& credit);
   void note_unreadable(node_id from, const std::string& why);
@@ -185,11 +194,13 @@ class shard_links final : public interconnect_listener, public gossip {
   bool expelled_ = false;
   std::map<node_id, rival> rivals_;  ///< of those that are reached
   std::function<frames::node_status()> own_status_ = [] { return frames::node_status{}; };
+  std::function<std::string(std::uint64_t)> own_facts_;
   std::function<void(const error&)> on_expelled_;
   std::function<void(bytes_view)> on_gossip_ = [](bytes_view) {};
   std::atomic<bool> ends_{false};
   cluster_survey survey_;
   peer_clocks clocks_;
+  clock_supervisor* supervisor_ = nullptr;
   hybrid_clock* stamps_ = nullptr;
   ephemeral_channel* ephemeral_ = nullptr;
   caf::actor closer_;

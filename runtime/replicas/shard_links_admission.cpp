@@ -3,6 +3,7 @@
 #include <string>
 #include <utility>
 
+#include "base/mutation.hpp"
 #include "runtime/replicas/shard_links.hpp"
 
 namespace bv::runtime {
@@ -23,7 +24,7 @@ result<void> shard_links::admit(const node_hello& other) {
       return failure(error_kind::forbidden, "name_changed",
                      "the cluster knows node " + other.name + " as " + member->name +
                          ": the node name of a data directory cannot change");
-    BV_TRY(admit_one_process(other, *member));
+    if (!mutated("second-copy-admitted")) BV_TRY(admit_one_process(other, *member));
     // It has moved. The members learn a new address from whoever reaches it there.
     member->address != other.address ? dial_too(other) : dial_nowhere_else(other.node);
     return {};

@@ -53,8 +53,10 @@ shard_member::shard_member(storage::shard_id shard, std::uint64_t seed, const cl
                 .flight = around_.flight,
                 .standing = around_.standing,
                 .stamps = place.stamps,
+                .integrity = place.integrity,
                 .moved = [this] { tell_leader(); },
-                .tell = [this](node_id to, const frames::content& what) { place_.links.send(to, shard_, what); }},
+                .tell = [this](node_id to, const frames::content& what) { place_.links.send(to, shard_, what); },
+                .on_peer_differs = [this](node_id peer) { peer_cursors_.revert(peer); }},
                place.group),
       seats_(replica_reconciler::environment{
           .self = place_.self,
@@ -65,7 +67,8 @@ shard_member::shard_member(storage::shard_id shard, std::uint64_t seed, const cl
               [this](const error& why) {
                 around_.notes({note_level::warning, "shard " + std::to_string(shard_.value) +
                                                         ": the membership change is postponed: " + describe(why)});
-              }}),
+              },
+          .reaches = [this](node_id peer) { return replica_.reaches(peer); }}),
       elsewhere_(
           place.self, mutated("request-numbers-start-over") ? 1 : random_source(seed).next(),
           {.time = around_.time,
@@ -74,7 +77,8 @@ shard_member::shard_member(storage::shard_id shard, std::uint64_t seed, const cl
            .send = [this](node_id to, const frames::content& what) { return place_.links.send(to, shard_, what); },
            .by_clock_of = [this](node_id to, timestamp moment) { return place_.links.by_clock_of(to, moment); },
            .serve_here = [this](request_forwarder::request what) { serve(std::move(what)); },
-           .tracing = around_.tracing}),
+           .tracing = around_.tracing,
+           .election_timeout = std::chrono::milliseconds{place.group.consensus.election_timeout_ms}}),
       level_(shard, random_source(seed).next(), {.ask = [this](std::uint64_t number) { ask_for_end(number); }}) {}
 
 void shard_member::attach(shard& served) {
@@ -100,14 +104,17 @@ void shard_member::tick(bool in_heartbeat) {
   if (elsewhere_.any()) elsewhere_.tick();
   if (replica_.joining()) help_newcomer();
   level_.go_on(around_.host.now_ms(), replica_.taken_in());
+  withdraw_if_quarantined();
   remind_leader();
+  check_clock();
   if (stopping_) go_on_stopping();
   const bool busy = elsewhere_.any() || level_.any() || seats_.changing() || replica_.joining() || stopping_;
-  around_.standing.resting.store(replica_.rests() && !busy, std::memory_order_relaxed);
+  around_.standing.resting.store(replica_.rests() && clock_trusted_ && !busy, std::memory_order_relaxed);
 }
 
 void shard_member::on_link(node_id peer, bool up) {
   told_able_at_ms_.erase(peer);
+  if (up) check_clock();
   replica_.on_link(peer, up, !place_.links.understands(peer, feature::lead_notice));
   elsewhere_.on_link(peer, up);
   tell_leader();
@@ -200,6 +207,7 @@ void shard_member::on_frame(node_id from, frames::content what, bool in_heartbea
 
 void shard_member::on_content(node_id from, replication::body what) {
   const bool is_heartbeat = in_heartbeat_ && std::holds_alternative<replication::append_request>(what);
+  if (const auto* const batches = std::get_if<replication::mend_answer>(&what)) place_.fetcher.receive(*batches);
   replica_.receive({shard_.value, from.value, place_.self.value, std::move(what)});
   announce_commit(from);
   if (is_heartbeat) return tick(true);  // the heartbeat_timer leaves its own out
@@ -211,7 +219,7 @@ result<void> shard_member::admit(const entity_key& who) {
     return failure(error_kind::not_found, "unknown_type",
                    "there is no aggregate type '" + std::string(who.type()) + "' on the node that leads its shard",
                    "type");
-  if (!replica_.serving() || stopping_) return failure(not_leader());
+  if (!replica_.serving() || stopping_ || place_.integrity.is_quarantined()) return failure(not_leader());
   if (around_.measured.in_flight.add(1) <= around_.bounds.in_flight_per_shard_max) return {};
   around_.measured.in_flight.add(-1);
   around_.measured.commands_overloaded.add();
@@ -251,17 +259,17 @@ void shard_member::on_content(node_id from, frames::look what) {
 
 void shard_member::on_content(node_id from, frames::answer what) { elsewhere_.on_answer(from, std::move(what)); }
 
-void shard_member::on_content(node_id, frames::cursor what) {
+void shard_member::on_content(node_id from, frames::cursor what) {
+  const bool is_offset = !what.subscription.starts_with(deployment_cursor_prefix);
   // From who led before, and late: what is done here is further.
-  if (replica_.serving() && !what.subscription.starts_with(deployment_cursor_prefix)) return;
-  const auto known = around_.store.log->read_cursor(what.subscription, shard_);
-  if (known && known->value < what.offset)
-    cursors_.write(what.subscription, shard_, storage::event_offset{what.offset});
+  if (replica_.serving() && is_offset) return;
+  peer_cursors_.advance(what.subscription, storage::event_offset{what.offset}, is_offset ? from : node_id{});
 }
 
 // --- How far the shard is -----------------------------------------------------------------------------------------
 
 void shard_member::level(std::uint64_t at_most_ms, level_handler done) {
+  if (const auto usable = place_.integrity.check(); !usable) return done(failure(usable.error()));
   expect_ticks();
   const auto now_ms = around_.host.now_ms();
   level_.wait(now_ms, now_ms + at_most_ms, std::move(done));
@@ -276,6 +284,7 @@ void shard_member::help_newcomer() {
 }
 
 void shard_member::on_facts_level(const std::vector<node_id>& told) {
+  check_clock();
   replica_.on_facts_level();
   if (stopping_) return;
   for (const auto peer : told) {
@@ -293,6 +302,13 @@ void shard_member::remind_leader() {
   if (told == told_able_at_ms_.end() || now_ms < told->second + between_reminders_ms) return;
   told->second = now_ms;
   tell_whether_able(told->first, true);
+}
+
+void shard_member::withdraw_if_quarantined() {
+  const auto usable = place_.integrity.check();
+  if (usable) return;
+  level_.fail_all(usable.error());
+  for (const auto& [peer, told_at_ms] : std::exchange(told_able_at_ms_, {})) tell_whether_able(peer, false);
 }
 
 void shard_member::ask_for_end(std::uint64_t number) {
@@ -334,7 +350,8 @@ void shard_member::tell_committed(node_id to) {
                                                     .previous_term = opened->term().value,
                                                     .committed = std::min(replica_.committed(), follower->match).value,
                                                     .entries = {},
-                                                    .rests = false}));
+                                                    .rests = false,
+                                                    .previous_fingerprint = storage::fingerprint_of(*opened)}));
 }
 
 void shard_member::answer(node_id to, std::uint64_t number, frames::outcome outcome) {
@@ -347,7 +364,8 @@ void shard_member::stop(std::function<void()> stopped) {
   expect_ticks();
   stopping_ = true;
   stopped_ = std::move(stopped);
-  stop_until_ms_ = around_.host.now_ms() + stop_ms_max;
+  stop_until_ms_ =
+      around_.host.now_ms() + std::max(stop_ms_max, 2 * std::uint64_t{place_.group.consensus.election_timeout_ms});
   for (const auto& one : replica_.status().members.servers) tell_whether_able(node_id{one.id}, false);
   if (const auto heir = replica_.heir(); heir.value > 0) replica_.hand_over(heir);
   go_on_stopping();
@@ -355,7 +373,7 @@ void shard_member::stop(std::function<void()> stopped) {
 
 void shard_member::tell_whether_able(node_id to, bool able) {
   if (to == place_.self || !place_.links.understands(to, feature::lead_notice)) return;
-  place_.links.send(to, shard_, frames::lead_notice{able});
+  place_.links.send(to, shard_, frames::lead_notice{!clock_skewed_ && !place_.integrity.is_quarantined() && able});
 }
 
 void shard_member::go_on_stopping() {

@@ -6,6 +6,8 @@
 
 #include "runtime/cluster/level_watch.hpp"
 #include "runtime/cluster/replica_reconciler.hpp"
+#include "runtime/integrity/batch_fetcher.hpp"
+#include "runtime/integrity/peer_cursors.hpp"
 #include "runtime/replicas/request_forwarder.hpp"
 #include "runtime/replicas/shard_links.hpp"
 #include "runtime/replicas/shard_replica.hpp"
@@ -20,6 +22,8 @@ struct cluster_place {
   const replication::group_options& group;
   transfer_permits& permits;
   stamp_tracker& stamps;
+  log_integrity& integrity;
+  batch_fetcher& fetcher;
 };
 
 /// A shard's seat in a cluster: its replica, the requests that it sends to whoever
@@ -110,6 +114,9 @@ class shard_member final : private replication::transport {
   void help_newcomer();
   void tell_whether_able(node_id to, bool able);
   void remind_leader();
+  void withdraw_if_quarantined();
+  /// Applies the verdict of the clock supervisor.
+  void check_clock();
   void go_on_stopping();
   /// Something waits for ticks.
   void expect_ticks() { around_.standing.resting.store(false, std::memory_order_relaxed); }
@@ -119,6 +126,7 @@ class shard_member final : private replication::transport {
   const environment around_;
   storage::cursor_writer cursors_{*around_.store.log,
                                   [this] { return std::max(place_.stamps.clock().latest(), around_.time.now()); }};
+  peer_cursors peer_cursors_{*around_.store.log, cursors_, shard_};
   shard_replica replica_;
   replica_reconciler seats_;
   request_forwarder elsewhere_;
@@ -127,6 +135,8 @@ class shard_member final : private replication::transport {
   std::function<void()> stopped_;
   bool stopping_ = false, in_heartbeat_ = false, asked_for_newcomer_ = false;
   std::uint64_t stop_until_ms_ = 0;
+  bool clock_skewed_ = false, clock_trusted_ = true;
+  std::uint64_t clock_handover_at_ms_ = 0;
   std::map<node_id, std::uint64_t> told_able_at_ms_;    ///< over the link that there is now
   std::map<node_id, storage::log_index> owed_commits_;  ///< to followers that do not have that batch yet
 };

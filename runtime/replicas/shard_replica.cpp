@@ -46,6 +46,7 @@ result<void> shard_replica::begin_group() {
   if (!begun_) BV_TRY(served_->begin_after(taken_in_));
   begun_ = true;
   committed_ = std::max({committed_, group_->status().raft.committed, taken_in_});
+  start_verifier();
   return {};
 }
 
@@ -62,6 +63,7 @@ void shard_replica::tick(bool may_rest) {
   if (group_) group_->tick();
   if (group_ && may_rest) group_->rest_when_calm();
   if (repair_) repair_->tick();
+  verify();
   if (role_ == role::draining) go_on_draining();
   look_for_preferred();
   look_at_log();
@@ -79,8 +81,11 @@ void shard_replica::receive(replication::message what) {
   if (const auto* const asked = std::get_if<replication::mend_request>(&what.body)) return answer(from, *asked);
   if (const auto* const given = std::get_if<replication::mend_answer>(&what.body)) {
     if (repair_) repair_->receive(*given);
+    if (verifier_) verifier_->receive(from, *given);
+    verify();
     return;
   }
+  if (verifier_ && verifier_->differs_from(from)) return;
   if (group_) return group_->receive(std::move(what));
   // What is asked at this node goes to whoever leads the others.
   if (!std::holds_alternative<replication::append_request>(what.body) || leader_ == from) return;
@@ -92,7 +97,7 @@ void shard_replica::receive(replication::message what) {
 // --- What the group says -----------------------------------------------------------------------------------------
 
 void shard_replica::on_committed(log_index index) {
-  committed_ = index;
+  committed_ = std::max(committed_, index);
   if (role_ == role::following) return take_in();
   if (!mutated("taken-in-twice")) taken_in_ = index;
   served_->on_durable(index);
@@ -134,7 +139,7 @@ void shard_replica::on_feed_failed(replication::server_id follower, const error&
 }
 
 void shard_replica::on_failed(const error& why) {
-  if (!repair_) fail(why);
+  if (!repair_ && !quarantined_) fail(why);
 }
 
 // --- What the node says ------------------------------------------------------------------------------------------
@@ -165,6 +170,7 @@ void shard_replica::on_link(node_id peer, bool up, bool able) {
     lost_at_ms_[peer] = around_.host.now_ms();
   }
   on_lead_notice(peer, able);
+  if (verifier_) verifier_->forget(peer);
   if (group_) return group_->on_link(peer, up);
   if (up || leader_ != peer) return;
   leader_ = {};
@@ -195,6 +201,8 @@ void shard_replica::note_leadership() const {
   const auto& before = around_.standing;
   const auto term = group_ ? group_->term().value : before.term.load();
   if (before.leader == leader_.value && before.term == term) return;
+  if (leader_.value > 0 && term > before.led_term && around_.standing.led_term.exchange(term) > 0)
+    ++around_.standing.leader_changes;
   const auto who = leader_ == self_    ? "this node"
                    : leader_.value > 0 ? "node " + std::to_string(leader_.value)
                                        : "nobody";

@@ -14,6 +14,8 @@
 #include "base/schema/cluster/frames.hpp"
 #include "runtime/cluster/cluster_status.hpp"
 #include "runtime/cluster/interconnect.hpp"
+#include "runtime/integrity/log_integrity.hpp"
+#include "runtime/integrity/replica_verifier.hpp"
 #include "runtime/note.hpp"
 #include "runtime/order/stamp_tracker.hpp"
 #include "runtime/replication/log_repair.hpp"
@@ -33,6 +35,8 @@ struct shard_standing {
   std::atomic<bool> resting{false};        ///< nothing goes on, and a tick now and then is enough
   /// Since when nobody leads it whom this node can ask, in nanoseconds of its clock; 0: somebody does.
   std::atomic<std::int64_t> leaderless_since{0};
+  std::atomic<std::uint64_t> led_term{0};        ///< the latest term with a known leader
+  std::atomic<std::uint64_t> leader_changes{0};  ///< the number of such terms after the first
 
   /// What the leader knows of the group's other members; empty elsewhere.
   [[nodiscard]] std::vector<follower_status> followers() const {
@@ -69,6 +73,8 @@ struct group_beginning {
 /// whole log is read again and again, slowly, then this node leaves the group until
 /// it has repaired them with what the others have, and begins anew as after a restart.
 ///
+/// If its log differs from the majority's, it is quarantined: it leaves the group for good, and keeps its log.
+///
 /// All members run on the shard's actor.
 class shard_replica final : public shard_log, private replication::group_listener {
  public:
@@ -80,10 +86,13 @@ class shard_replica final : public shard_log, private replication::group_listene
     flight_recorder& flight;
     shard_standing& standing;
     stamp_tracker& stamps;
+    log_integrity& integrity;
     /// Whether this shard serves here, or who leads, has changed.
     std::function<void()> moved;
     /// Sends to the shard's actor at another node.
     std::function<void(node_id, const frames::content&)> tell;
+    /// That node's log has another history.
+    std::function<void(node_id)> on_peer_differs;
   };
   shard_replica(storage::shard_id shard, node_id self, environment around, const replication::group_options& options);
 
@@ -144,6 +153,12 @@ class shard_replica final : public shard_log, private replication::group_listene
   void on_lead_notice(node_id peer, bool able);
   /// What decisions look up was level with the cluster: this node may serve from now on.
   void on_facts_level();
+  /// It begins to serve only while node time is trusted.
+  void on_clock_trusted(bool trusted) {
+    const bool was_trusted = clock_trusted_;
+    clock_trusted_ = trusted;
+    if (trusted && !was_trusted) serve_when_level();
+  }
 
   [[nodiscard]] replication::group_status status() const {
     return group_ ? group_->status() : replication::group_status{};
@@ -153,7 +168,9 @@ class shard_replica final : public shard_log, private replication::group_listene
   /// Its group is steady, and a follower has few batches to apply, all of them in memory.
   [[nodiscard]] bool is_steady() const;
   [[nodiscard]] bool repairing() const { return repair_ != nullptr; }
-  [[nodiscard]] bool rests() const { return group_ && group_->rests() && role_ != role::draining && heir_.value == 0; }
+  [[nodiscard]] bool rests() const {
+    return group_ && group_->rests() && role_ != role::draining && heir_.value == 0 && !needs_verification_ticks();
+  }
 
   // shard_log
   [[nodiscard]] log_place next() const override;
@@ -189,6 +206,9 @@ class shard_replica final : public shard_log, private replication::group_listene
   void on_log_truncated(storage::log_index) override {}
   void on_configuration(const replication::configuration& members, storage::log_index, bool) override;
   void on_feed_failed(replication::server_id follower, const error& why) override;
+  void on_conflict(storage::log_index index) override {
+    if (verifier_) verifier_->on_conflict(index);
+  }
   void on_disk_stalled() override;
   void on_failed(const error& why) override;
   void on_woken() override { around_.standing.resting.store(false, std::memory_order_relaxed); }
@@ -202,6 +222,12 @@ class shard_replica final : public shard_log, private replication::group_listene
   static error leadership_lost();
   void on_repaired(const result<std::uint64_t>& outcome);
   void look_at_log();
+  void start_verifier();
+  void verify();
+  [[nodiscard]] bool needs_verification_ticks() const;
+  void quarantine();
+  void start_quarantined(storage::log_index committed);
+  void give_up_leadership();
   void answer(node_id from, replication::mend_request what);
   void take_in();
   void read_on();
@@ -224,8 +250,9 @@ class shard_replica final : public shard_log, private replication::group_listene
   const node_id self_;
   const environment around_;
   const replication::group_options options_;
-  std::unique_ptr<replication::raft_group> group_;   ///< null while the log is being repaired
+  std::unique_ptr<replication::raft_group> group_;   ///< null while the log is being repaired, or quarantined
   std::unique_ptr<replication::log_repair> repair_;  ///< null while it is not
+  std::unique_ptr<replica_verifier> verifier_;       ///< null unless the group has started
   std::optional<group_beginning> beginning_;         ///< none: it was let in later
   shard* served_ = nullptr;
   role role_ = role::following;
@@ -235,6 +262,7 @@ class shard_replica final : public shard_log, private replication::group_listene
   bool joining_ = false;
   bool changing_ = false;
   bool facts_level_ = false;
+  bool clock_trusted_ = true;
   node_id leader_;
   node_id preferred_, heir_;
   std::uint64_t drain_until_ms_ = 0, preference_at_ms_ = 0;
@@ -245,7 +273,8 @@ class shard_replica final : public shard_log, private replication::group_listene
   bool begun_ = false;                           ///< the shard knows where its log stands
   bool repaired_nothing_ = false;                ///< it was told of corruption, and the whole log had none
   bool looking_ = false;
-  storage::log_index look_from_;
+  bool quarantined_ = false, disputed_ = false;
+  std::uint64_t give_up_at_ms_ = 0, give_up_attempts_ = 0;
   std::uint64_t look_at_ms_ = 0;
   storage::log_index committed_, taken_in_;
   /// Where the shard goes on once the group did not take a batch, until it stops serving. None of it gets into the

@@ -8,7 +8,7 @@ namespace bv::runtime {
 using storage::log_index;
 
 void shard_replica::take_in() {
-  if (reading_ || failed_ || role_ != role::following || !group_) return;
+  if (reading_ || failed_ || role_ != role::following || (!group_ && !quarantined_)) return;
   for (std::size_t taken = 0; taken_in_ < committed_; ++taken) {
     if (taken == batches_per_turn_max) {
       reading_ = true;
@@ -17,13 +17,13 @@ void shard_replica::take_in() {
         take_in();
       });
     }
-    auto batch = group_->find(taken_in_.next());
+    auto batch = group_ ? group_->find(taken_in_.next()) : nullptr;
     if (!batch) return read_on();
     if (auto done = take(taken_in_.next(), std::move(batch)); !done) return fail(done.error());
   }
   if (started_ && !joining_ && taken_in_ >= level_at_) {
     level_once_ = true;
-    std::exchange(started_, nullptr)({});
+    std::exchange(started_, nullptr)(around_.integrity.check());
   }
   serve_when_level();
 }

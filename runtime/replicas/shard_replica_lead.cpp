@@ -27,6 +27,7 @@ void shard_replica::serve_when_level() {
   if (!knows_end() && !mutated("served-before-level")) return;
   around_.stamps.lead(shard_, group_->term());  // the read models that it waits for need the shard's closed time
   if (!facts_level_ && !mutated("served-before-facts-level")) return;
+  if (!clock_trusted_ || around_.integrity.is_quarantined()) return;
   leader_ = self_;
   role_ = role::serving;
   if (auto started = served_->start(); !started) return fail(started.error());
@@ -67,7 +68,8 @@ void shard_replica::append(shared_bytes batch, storage::event_offset) {
     return;
   }
   const auto index = group_->next_index();
-  auto proposed = group_->propose(std::move(batch));
+  // Another shard may have quarantined the node during a decision, which then saw no read models.
+  auto proposed = around_.integrity.is_quarantined() ? around_.integrity.check() : group_->propose(std::move(batch));
   if (proposed || mutated("refused-proposal-ignored")) return;
   if (!mutated("refused-batch-replaced")) refused_next_ = index.next();
   // What the entities have decided since will not be in the log. Not at once: the shard is in the middle of it.
@@ -82,7 +84,7 @@ void shard_replica::append(shared_bytes batch, storage::event_offset) {
 
 void shard_replica::confirm(std::function<void(result<void>)> done) {
   if (mutated("deposed-leader-serves-read")) return done({});
-  if (!group_) return done(failure(leadership_lost()));
+  if (!group_ || around_.integrity.is_quarantined()) return done(failure(leadership_lost()));
   group_->read_barrier(
       [done = std::move(done)](const result<log_index>& sure) { done(sure ? result<void>{} : failure(sure.error())); });
 }
@@ -98,7 +100,8 @@ void shard_replica::hand_over(node_id to) {
   role_ = role::draining;
   heir_ = to;
   leader_ = {};
-  drain_until_ms_ = around_.host.now_ms() + drain_ms_max;
+  drain_until_ms_ =
+      around_.host.now_ms() + std::max<std::uint64_t>(drain_ms_max, options_.consensus.election_timeout_ms);
   publish();
   around_.moved();
   go_on_draining();

@@ -17,6 +17,9 @@ error unsound(std::string_view what) { return {error_kind::internal, "journal_co
 }  // namespace
 
 void shard_replica::begin() {
+  const auto quarantined = read_quarantine(*around_.store.log, shard_);
+  if (!quarantined) return fail(quarantined.error());
+  if (*quarantined) return start_quarantined(**quarantined);
   auto began = around_.store.log->bounds(shard_).sound ? begin_group()
                                                        : failure(unsound("the start or end of the log is corrupt"));
   if (!began && storage::is_corruption(began.error()) && !repaired_nothing_) return repair(began.error());
@@ -63,6 +66,7 @@ void shard_replica::repair(const error& why) {
                                                }});
   group_->on_journal_failed(why);  // whoever waits for it is answered
   stop_serving(leadership_lost());
+  verifier_.reset();
   group_.reset();
   publish();
   around_.moved();
@@ -91,16 +95,25 @@ void shard_replica::answer(node_id from, replication::mend_request what) {
   replication::mend_answer said;
   // All of that is on this disk.
   said.committed = committed_.value;
+  said.quarantined = quarantined_;
+  using purpose = replication::mend_purpose;
+  if (quarantined_ && what.purpose != purpose::check) said.committed = 0;
+  if (verifier_ && what.purpose == purpose::dispute) verifier_->on_dispute();
+  const bool wants_digest = what.purpose == purpose::compare || what.purpose == purpose::dispute;
+  const auto later = group_ && wants_digest ? group_->digest().at_or_after(log_index{what.from}) : std::nullopt;
   if (group_) {
     const auto now = group_->status().raft;
     said.last = now.last.value;
     said.term = now.term.value;
     said.leads = now.serving;
   }
-  around_.host.in_background([this, from, what, said = std::move(said), &log = *around_.store.log, &host = around_.host,
-                              shard = shard_]() mutable {
+  around_.host.in_background([this, from, what, later, said = std::move(said), &log = *around_.store.log,
+                              &host = around_.host, shard = shard_]() mutable {
     auto answer =
         std::make_shared<replication::mend_answer>(replication::answer_repair(log, shard, what, std::move(said)));
+    if (later && !answer->entries.empty())
+      if (const auto point = storage::read_digest_point(log, shard, log_index{what.from}, *later))
+        answer->digest = point->digest;
     host.post([this, from, answer] {
       around_.peers.send({shard_.value, self_.value, from.value, std::move(*answer)});
     });
@@ -112,18 +125,17 @@ void shard_replica::look_at_log() {
   if (!group_ || failed_ || looking_ || now_ms < look_at_ms_) return;
   looking_ = true;
   look_at_ms_ = now_ms + options_.between_looks_ms;
-  around_.host.in_background([this, from = look_from_, size_bytes = options_.look_bytes, &log = *around_.store.log,
-                              &host = around_.host, shard = shard_] {
-    auto seen = std::make_shared<result<storage::log_survey>>(log.survey(shard, from, size_bytes));
-    host.post([this, seen] {
-      looking_ = false;
-      if (!*seen) return;
-      look_from_ = (*seen)->at_end ? log_index{} : (*seen)->next;
-      if ((*seen)->at_end) repaired_nothing_ = false;
-      if (!(*seen)->corrupt.empty())
-        on_corruption((*seen)->corrupt.front(), unsound("a log scan found a corrupt batch"));
-    });
-  });
+  around_.host.in_background(
+      [this, size_bytes = options_.look_bytes, &integrity = around_.integrity, &host = around_.host, shard = shard_] {
+        auto seen = std::make_shared<result<storage::log_survey>>(integrity.scrub(shard, size_bytes));
+        host.post([this, seen] {
+          looking_ = false;
+          if (!*seen) return;
+          if ((*seen)->at_end) repaired_nothing_ = false;
+          if (!(*seen)->corrupt.empty())
+            on_corruption((*seen)->corrupt.front(), unsound("a log scan found a corrupt batch"));
+        });
+      });
 }
 
 /// The journal says on_corruption() of what can be repaired.

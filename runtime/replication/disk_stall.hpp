@@ -12,6 +12,9 @@ namespace bv::replication {
 ///
 /// A write is stalled if it has taken `write_ms_max`, and other voters that form a quorum have stored it. A group whose
 /// disks are all slow, or that needs the leader for a quorum, therefore keeps its leader.
+///
+/// A configuration entry is sent only after the leader has stored it. For that write, it is enough that the others have
+/// all earlier entries, and form a quorum of the configuration that they know.
 class disk_stall {
  public:
   /// Half of a request's default deadline.
@@ -33,6 +36,7 @@ class disk_stall {
     stalled_ = stored_by_.size() > voters_of(members) / 2;
   }
 
+  [[nodiscard]] storage::log_index write() const { return write_; }
   [[nodiscard]] bool overdue() const { return overdue_; }
   [[nodiscard]] bool stalled() const { return stalled_; }
 

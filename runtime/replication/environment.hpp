@@ -51,6 +51,8 @@ class group_listener {
   virtual void on_feed_failed(server_id follower, const error& why) = 0;
   /// This leader exchanges no messages until its oldest write completes, so that the others replace it.
   virtual void on_disk_stalled() {}
+  /// A leader's request was dropped, because its history differs from this log at or before `index`.
+  virtual void on_conflict(storage::log_index /*index*/) {}
   /// The group rested, and has to be ticked again.
   virtual void on_woken() = 0;
   /// The disk failed, or the group met what can't be: it does nothing any more.

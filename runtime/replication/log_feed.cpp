@@ -5,6 +5,7 @@
 
 #include "base/mutation.hpp"
 #include "storage/batch.hpp"
+#include "storage/digest/log_digest.hpp"
 
 namespace bv::replication {
 
@@ -40,6 +41,7 @@ void log_feed::on_page(result<std::vector<storage::log_entry>> page) {
     const auto before = storage::batch_reader::open(page->front().data);
     if (!before) return around_.failed(before.error());
     previous_term_ = before->term().value;
+    previous_fingerprint_ = storage::fingerprint_of(*before);
     page->erase(page->begin());
   }
   if (mutated("feed-leaves-an-entry-out") && page->size() > 1) page->erase(page->begin());
@@ -48,11 +50,13 @@ void log_feed::on_page(result<std::vector<storage::log_entry>> page) {
 
 void log_feed::send(std::vector<storage::log_entry> page) {
   append_request request{.previous_index = next_.value - 1, .previous_term = previous_term_, .entries = {}};
+  request.previous_fingerprint = previous_fingerprint_;
   std::size_t size_bytes = 0;
   for (auto& one : page) {
     const auto batch = storage::batch_reader::open(one.data);
     if (!batch) return around_.failed(batch.error());
     previous_term_ = batch->term().value;
+    previous_fingerprint_ = storage::fingerprint_of(*batch);
     size_bytes += one.data.size();
     request.entries.push_back(std::move(one.data));
   }
@@ -89,7 +93,7 @@ void log_feed::on_answer(const append_answer& answer, std::uint64_t now_ms) {
 
 void log_feed::restart(log_index next) {
   next_ = next;
-  previous_term_ = 0;
+  previous_term_ = previous_fingerprint_ = 0;
   under_way_.clear();
   under_way_bytes_ = 0;
   ++attempt_;

@@ -50,6 +50,7 @@ class log_feed {
   storage::log_index next_, match_;
   storage::log_index last_;
   std::uint64_t previous_term_ = 0;  ///< of the entry before next_; 0 unknown
+  std::uint64_t previous_fingerprint_ = 0;
   std::uint64_t step_back_ = 1;
   std::uint64_t moved_ms_ = 0;  ///< when it last got further
   std::deque<chunk> under_way_;

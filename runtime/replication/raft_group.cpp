@@ -94,6 +94,8 @@ result<void> raft_group::write_first(const configuration& founders, log_start fr
 
 result<void> raft_group::run(log_start from) {
   next_offset_ = from.next_offset;
+  BV_TRY(digest_.start(from.point.committed));
+  for (const auto& uncommitted : from.tail) digest_.append(*uncommitted.data);
   for (auto& one : from.tail) cache_.add(std::move(one));
   told_.committed = from.point.committed;
   told_.term = from.point.hard.term;
@@ -124,8 +126,7 @@ void raft_group::receive(message what) {
   if (answered == nullptr || answered->rejected > 0) wake();
   if (auto* const request = std::get_if<append_request>(&what.body)) {
     const auto last_word = request->rests ? std::optional(*request) : std::nullopt;
-    receive_entries(from, std::move(*request));
-    if (last_word) rest_with(from, *last_word);
+    if (receive_entries(from, std::move(*request)) && last_word) rest_with(from, *last_word);
   } else if (const auto* const answer = std::get_if<append_answer>(&what.body))
     receive_answer(from, *answer);
   else if (const auto* const round = std::get_if<read_round>(&what.body))
@@ -168,26 +169,31 @@ void raft_group::on_link(server_id peer, bool up) {
   consensus_->on_link(peer, up, place);
 }
 
-void raft_group::receive_entries(server_id from, append_request what) {
+bool raft_group::receive_entries(server_id from, append_request what) {
   // While a conflict waits to be cut, a second one would ask for an entry twice that is being written.
-  if (writer_.truncating() && !what.entries.empty()) return;
+  if (writer_.truncating() && !what.entries.empty()) return false;
   std::vector<entry> opened;
   std::vector<entry_label> labels;
   for (auto& data : std::exchange(what.entries, {})) {
     auto one = open_entry(std::make_shared<const bytes>(std::move(data)));
-    if (!one || one->index.value != what.previous_index + opened.size() + 1) return;
+    if (!one || one->index.value != what.previous_index + opened.size() + 1) return false;
     entry_label label{one->term, one->kind, {}};
     if (one->kind == entry_kind::configuration) {
       auto members = configuration_in(*one);
-      if (!members) return;
+      if (!members) return false;
       label.members = *std::move(members);
     }
     labels.push_back(std::move(label));
     opened.push_back(*std::move(one));
   }
+  if (const auto conflict = find_conflict(what, opened)) {
+    around_.listener.on_conflict(*conflict);
+    return false;
+  }
   incoming_ = std::move(opened);
   consensus_->receive(from, what, labels);
   incoming_.clear();
+  return true;
 }
 
 void raft_group::receive_answer(server_id from, const append_answer& what) {
@@ -197,15 +203,17 @@ void raft_group::receive_answer(server_id from, const append_answer& what) {
   if (what.term != consensus_->view().term.value) return;
   const auto follower = consensus_->follower(from);
   if (!follower) return;
-  if (stall_.overdue() && what.rejected == 0 && !mutated("stalled-leader-stays")) {
-    stall_.on_stored(from, log_index{what.last_index}, consensus_->members());
-    if (stall_.stalled()) around_.listener.on_disk_stalled();
-  }
+  if (stall_.overdue() && !mutated("stalled-leader-stays")) check_stall(from, what);
+  // A follower that runs on an old copy of its directory rejects what it has acknowledged. libraft ignores that.
+  const bool rolled_back =
+      what.rejected > 0 && what.rejected <= follower->match.value && !mutated("rolled-back-follower-not-fed");
   if (const auto feed = feeds_.find(from); feed != feeds_.end()) {
     feed->second->on_answer(what, now_ms());
     const bool level = follower->is == pace::streaming ||
                        (follower->is == pace::probing && follower->match == consensus_->view().last);
-    if (level) feeds_.erase(feed);
+    if (level && !rolled_back) feeds_.erase(feed);
+  } else if (rolled_back) {
+    start_feed(from, log_index{std::min(what.rejected, what.last_index + 1)});
   } else if (what.rejected > 0 && follower->is == pace::probing) {
     // libraft would try again with the next heartbeat, one entry further back.
     behind_.insert(from);
@@ -270,6 +278,7 @@ void raft_group::change(change_handler done, std::optional<server_id> learner,
   if (change_) return done(failure(error_kind::conflict, "change_pending", "another membership change is in progress"));
   wake();
   around_.listener.on_control_entry();
+  members_before_change_ = consensus_->members();
   if (auto asked = ask(); !asked) return done(std::move(asked));
   change_ = pending_change{std::move(done), learner};
   settle();

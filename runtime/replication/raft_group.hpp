@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -18,6 +19,7 @@
 #include "runtime/replication/log_writer.hpp"
 #include "runtime/replication/options.hpp"
 #include "runtime/replication/read_rounds.hpp"
+#include "storage/digest/log_digest.hpp"
 #include "storage/journal.hpp"
 
 namespace bv::replication {
@@ -89,6 +91,13 @@ class raft_group final : private consensus_world {
   [[nodiscard]] bool is_steady() const;
   /// The same of receive(), in a steady group: the message only extends the log, or acknowledges entries.
   [[nodiscard]] bool is_routine(server_id from, const body& what) const;
+
+  /// The owner has applied the entries through `index`. They are never truncated, whatever the stored commit index is.
+  void protect(storage::log_index index) { protected_ = std::min(index, around_.log.bounds(shard_).last); }
+  /// The last entry that is committed or protected.
+  [[nodiscard]] storage::log_index last_final() const { return std::max(told_.committed, protected_); }
+  /// The owner completes it if necessary.
+  [[nodiscard]] storage::log_digest& digest() { return digest_; }
 
   /// A committed entry that is still in memory; null if it is not.
   [[nodiscard]] shared_bytes find(storage::log_index index) const;
@@ -162,8 +171,12 @@ class raft_group final : private consensus_world {
   void wake(std::uint64_t silent_ms = 0);
   void look_for_leader();
   void rest_with(server_id leader, const append_request& last_word);
-  void receive_entries(server_id from, append_request what);
+  /// False if the request was dropped.
+  bool receive_entries(server_id from, append_request what);
+  std::optional<storage::log_index> find_conflict(const append_request& request, const std::vector<entry>& entries);
+  void add_digest(append_request& request) const;
   void receive_answer(server_id from, const append_answer& what);
+  void check_stall(server_id from, const append_answer& answer);
   void receive_round(server_id from, const read_round& what);
   void receive_round_answer(server_id from, const read_round_answer& what);
   void send_entries(server_id to, append_request what, std::size_t entries);
@@ -180,7 +193,7 @@ class raft_group final : private consensus_world {
   void bound_memory(const consensus_view& now);
   void stop_leading();
 
-  void start_feed(server_id to);
+  void start_feed(server_id to, std::optional<storage::log_index> from = {});
   void go_on_feeding();
   void read_log(storage::log_index from, std::size_t size_bytes,
                 std::function<void(result<std::vector<storage::log_entry>>)> then);
@@ -196,7 +209,12 @@ class raft_group final : private consensus_world {
   /// During a stall the group exchanges no messages, as in a partition. Following the next leader instead would block
   /// this thread, which would have to save the new term.
   disk_stall stall_;
+  configuration members_before_change_;  ///< what the followers know while this leader writes a configuration
   entry_cache cache_;
+  storage::log_digest digest_{around_.log, shard_};
+  storage::log_index protected_;
+  std::uint64_t leader_term_ = 0;           ///< of the newest append request
+  storage::log_index final_before_leader_;  ///< last_final() at the first request of that term
   storage::event_offset next_offset_{1};
   log_start founded_;             ///< while the founding entry is written
   std::vector<entry> incoming_;   ///< of the append request that is being dealt with

@@ -70,15 +70,19 @@ void raft_group::wake(std::uint64_t silent_ms) {
 
 /// Who has no vote can't call an election, which would wake a leader that rests while this server has been
 /// woken. So it asks the voters something: whoever is asked wakes, and a leader that is awake sends heartbeats.
+/// A voter asks its leader, which may still rest after a pause of its process that has woken the followers. The default
+/// timeout leaves no time for that, because the election is almost due when a follower wakes.
 void raft_group::look_for_leader() {
   const auto now = consensus_->view();
   const auto patience_ms = options_.consensus.election_timeout_ms / 2;
   if (now.is != standing::follower || now.silent_ms < patience_ms || now_ms() < look_for_leader_at_ms_) return;
   const auto members = consensus_->members();
-  if (votes(members, self_)) return;
+  const bool is_voter = votes(members, self_);
+  if (is_voter && options_.consensus.election_timeout_ms <= consensus_options{}.election_timeout_ms) return;
   look_for_leader_at_ms_ = now_ms() + patience_ms;
   for (const auto& one : members.servers)
-    if (one.role == server_role::voter) send_message(server_id{one.id}, read_round{now.term.value, 0});
+    if (is_voter ? one.id == now.leader.value : one.role == server_role::voter)
+      send_message(server_id{one.id}, read_round{now.term.value, 0});
 }
 
 /// The algorithm's clock.

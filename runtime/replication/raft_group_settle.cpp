@@ -50,6 +50,7 @@ bool raft_group::tell_once(const consensus_view& now) {
     told_.noted_configuration = now.committed_configuration;
     note_committed(around_.log, shard_, is_noted ? std::nullopt : told_.noted_configuration,
                    mutated("committed-cursor-ahead") ? now.last : now.committed);
+    digest_.commit(now.committed);
     bound_memory(now);
     around_.listener.on_committed(now.committed);
     return true;

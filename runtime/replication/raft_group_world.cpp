@@ -43,6 +43,7 @@ void raft_group::append(log_index first, std::vector<entry_label> entries, std::
     }
     next_offset_ = sealed.back().next_offset;
     cache_.add(sealed.back());
+    digest_.append(*sealed.back().data);
     index = index.next();
   }
   check(writer_.append(std::move(sealed), ticket));
@@ -51,6 +52,7 @@ void raft_group::append(log_index first, std::vector<entry_label> entries, std::
 void raft_group::truncate(log_index from) {
   if (failure_) return;
   cache_.truncate(from);
+  digest_.truncate(from);
   truncated_ = truncated_ ? std::min(*truncated_, from) : from;
   check(writer_.truncate(from));
 }
@@ -91,6 +93,7 @@ void raft_group::send_entries(server_id to, append_request what, std::size_t ent
 }
 
 void raft_group::send_message(server_id to, body what) {
+  if (auto* const request = std::get_if<append_request>(&what)) add_digest(*request);
   if (!failure_ && !stall_.stalled()) around_.peers.send({shard_.value, self_.value, to.value, std::move(what)});
 }
 
@@ -115,9 +118,20 @@ void raft_group::on_durable(log_index through) {
   settle();
 }
 
+void raft_group::check_stall(server_id from, const append_answer& answer) {
+  const auto* const written = cache_.find(stall_.write());
+  const log_index stored{answer.last_index};
+  // A follower may reject heartbeats that name the withheld entry, but still reports the end of its log.
+  if (written && written->kind == entry_kind::configuration && !mutated("stalled-configuration-ignored"))
+    stall_.on_stored(from, stored.next(), members_before_change_);
+  else if (answer.rejected == 0)
+    stall_.on_stored(from, stored, consensus_->members());
+  if (stall_.stalled()) around_.listener.on_disk_stalled();
+}
+
 // --- Feeds -------------------------------------------------------------------------------------------------------
 
-void raft_group::start_feed(server_id to) {
+void raft_group::start_feed(server_id to, std::optional<log_index> from) {
   const auto follower = consensus_->follower(to);
   if (!follower || feeds_.contains(to)) return;
   reach_probe("log_transfer", {shard_.value});
@@ -136,7 +150,7 @@ void raft_group::start_feed(server_id to) {
                                      broken_feeds_.push_back(to);
                                      around_.listener.on_feed_failed(to, why);
                                    }};
-  feeds_.emplace(to, std::make_unique<log_feed>(follower->next, options_.feed, std::move(around)));
+  feeds_.emplace(to, std::make_unique<log_feed>(from.value_or(follower->next), options_.feed, std::move(around)));
 }
 
 void raft_group::go_on_feeding() {

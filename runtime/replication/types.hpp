@@ -19,6 +19,7 @@ using encoded::append_request;
 using encoded::body;
 using encoded::configuration;
 using encoded::mend_answer;
+using encoded::mend_purpose;
 using encoded::mend_request;
 using encoded::message;
 using encoded::read_round;

@@ -9,6 +9,7 @@
 #include "runtime/entities/aggregate.hpp"
 #include "runtime/entities/upcast.hpp"
 #include "runtime/log/projection.hpp"
+#include "runtime/order/stored_stamps.hpp"
 #include "storage/log_rules.hpp"
 
 namespace bv::runtime {
@@ -71,10 +72,11 @@ contract_list erasable_types(std::span<const std::shared_ptr<const aggregate_typ
   return erasable;
 }
 
-erasure_pass::erasure_pass(environment around, timestamp written_until)
+erasure_pass::erasure_pass(environment around, timestamp now, duration age_min)
     : around_(around),
       cursor_name_(erasure_cursor_name(around.types)),
-      written_until_(written_until),
+      now_(now),
+      written_until_(now - age_min),
       end_(around.store.derived->through(around.shard)) {}
 
 const schema::aggregate_contract* erasure_pass::erasable_type_of(const storage::record_view& record) const {
@@ -144,7 +146,7 @@ result<retention_step> erasure_pass::collect_page() {
 
 result<bool> erasure_pass::collect(const storage::log_entry& batch) {
   BV_ASSIGN(const auto head, storage::batch_reader::open(batch.data));
-  if (head.written_at() > written_until_) return false;
+  if (aging_since(*around_.store.log, around_.shard, head, now_) > written_until_) return false;
   if (!head.knows_retention()) return true;
   std::map<bytes, tombstone> in_batch;
   bool passed = true;

@@ -39,8 +39,8 @@ class erasure_pass {
     std::span<const log_follower> followers;
   };
 
-  /// Covers the tombstones that were written up to `written_until`.
-  erasure_pass(environment around, timestamp written_until);
+  /// Covers the tombstones that are at least `age_min` old.
+  erasure_pass(environment around, timestamp now, duration age_min);
 
   /// Names deleted entities that have no tombstone yet.
   result<retention_step> look_for_states();
@@ -79,7 +79,7 @@ class erasure_pass {
 
   const environment around_;
   const std::string cursor_name_;
-  const timestamp written_until_;
+  const timestamp now_, written_until_;
   const storage::log_index end_;    ///< of the log when the pass began
   std::set<entity_key> requested_;  ///< the tombstones that the last look asked for
 

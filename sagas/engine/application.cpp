@@ -176,7 +176,8 @@ void application::register_with(runtime::node_options& node) const {
   for (const auto& one : views_) node.projections.push_back(one.rules);
   append(node.handlers, handlers_);
   node.startup = [parts = engine_, install = schedule::make_installer(schedules_)](runtime::startup_host host) {
-    for (const auto& [service, gate] : parts->gates) gate->start({host.entities, host.find_view, host.schedule, {}});
+    for (const auto& [service, gate] : parts->gates)
+      gate->start({host.entities, host.find_view, host.schedule, {}, host.now, {}});
     install(std::move(host));
   };
   for (const auto& make : retention_)

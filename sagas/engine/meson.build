@@ -9,6 +9,7 @@ engine_sources = files(
   'http/callback.cpp', 'http/request.cpp', 'http/response.cpp',
   'resilience/bulkhead.cpp', 'resilience/circuit_breaker.cpp', 'resilience/downstream.cpp', 'resilience/retry.cpp',
   'resilience/pacing_gateway.cpp', 'resilience/timer.cpp',
+  'schedules/clock_repair.cpp',
   'schedules/aggregate.cpp', 'schedules/decide.cpp', 'schedules/evolve.cpp', 'schedules/installer.cpp',
   'schedules/list.cpp', 'schedules/pattern.cpp', 'schedules/rule.cpp', 'schedules/settings.cpp', 'schedules/starter.cpp',
   'timeline/call_json.cpp', 'timeline/event_window.cpp', 'timeline/redaction.cpp', 'timeline/step_calls.cpp',

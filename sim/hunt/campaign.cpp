@@ -38,6 +38,9 @@ json::object to_json(const run_outcome& outcome) {
   for (const auto count : outcome.journal_writes) writes += count;
   return {{"violations", std::move(broken)},
           {"warning", outcome.warning},
+          {"mistakes", json::value_from(outcome.mistakes)},
+          {"reports", json::value_from(outcome.reports)},
+          {"lost", outcome.records_lost},
           {"hash", outcome.hash},
           {"digest", outcome.digest},
           {"turns", outcome.turns},
@@ -65,6 +68,9 @@ void add_line(const json::object& line, seed_outcome& to, std::optional<error>& 
   to.journal_writes += number("writes");
   to.commands_accepted += number("accepted");
   to.sagas_ended += number("sagas");
+  to.records_lost += number("lost");
+  for (const auto& name : line.at("mistakes").as_array()) to.mistakes.emplace(name.as_string().c_str());
+  for (const auto& code : line.at("reports").as_array()) to.reports.emplace(code.as_string().c_str());
   to.virtual_time += duration{line.at("virtual_ns").to_number<std::int64_t>()};
   const std::string hash(line.at("hash").as_string()), digest(line.at("digest").as_string());
   to.hash = ++to.runs == 1 ? hash : to_hex(hash128(to.hash + hash));

@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <functional>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -33,7 +34,9 @@ struct seed_outcome {
   duration virtual_time{};
   double cpu_seconds = 0;
   std::uint64_t memory_max_kb = 0;
-  std::string warning = {};  ///< of the first run that had one
+  std::string warning = {};                           ///< of the first run that had one
+  std::set<std::string> mistakes = {}, reports = {};  ///< an operator's fault types, and the nodes' error codes
+  std::uint64_t records_lost = 0;                     ///< because a voter was rolled back
 
   [[nodiscard]] bool ok() const { return violations.empty(); }
   [[nodiscard]] bool breaks(const std::string& invariant) const;

@@ -66,12 +66,36 @@ std::vector<mutant> leader_mutants() {
   };
 }
 
+std::vector<mutant> mistake_mutants() {
+  return {
+      {"member-opened-alone", "A member's data directory can be opened without its cluster.", "mistakes_reported"},
+      {"member-name-not-checked", "A member's data directory can be opened with another member's config.",
+       "mistakes_reported"},
+      {"missing-identity-ignored", "A member's log is opened although its identity file is missing.",
+       "mistakes_reported"},
+      {"missing-files-ignored", "A node starts although files of its log are missing.", "mistakes_reported", {}, true},
+      {"conflicting-append-accepted", "A follower does not compare the leader's history with its own.",
+       "mistakes_reported"},
+      {"quarantine-without-quorum", "One peer with another history is enough to quarantine a replica.",
+       "no_false_alarm"},
+      {"quarantine-not-stored", "A restart ends a quarantine.", "mistakes_reported"},
+      {"rolled-back-follower-not-fed", "An idle leader trusts what a follower acknowledged before it was rolled back.",
+       "settles"},
+      {"clock-jump-followed", "Node time follows a jump of the machine's clock.", "timers_fire"},
+      {"boot-clock-trusted", "A member believes the clock that it started with.", "timers_fire"},
+      {"skewed-node-leads", "A member with a skewed clock keeps its shards.", "mistakes_reported"},
+      {"second-copy-admitted", "A member links with a second process that has a peer's ID.", "mistakes_reported"},
+  };
+}
+
 std::vector<mutant> region_mutants() {
   return {
       {"cut-at-committed-ends", "A source sends each shard's committed end as the cut, instead of a closed time.",
        "follower_consistent"},
       {"promotion-at-own-cut", "A follower node proposes its own cut without comparing it with those of its siblings.",
        "losses_reported"},
+      {"region-admits-second-copy", "A follower links with any process that has the name of a primary's node.",
+       "follower_consistent"},
       {"fence-lost-at-restart", "A fenced node accepts writes again after its restart.", "fence_holds"},
       {"higher-epoch-not-fenced", "A primary stores the other region's promotion, but stays the primary.",
        "fence_holds"},

@@ -59,6 +59,8 @@ bool no_drift(clock_fault& of) { return set_to<std::int64_t>(of.to.drift_ppm, 0)
 bool half_ahead(clock_fault& of) {
   return (of.to.ahead_by > 2s || of.to.ahead_by < -2s) && go_halfway(of.to.ahead_by, duration{});
 }
+bool while_running(wrong_clock_fault& mistake) { return set_to(mistake.at_boot, false); }
+bool half_as_old(old_directory_fault& mistake) { return mistake.age > 2s && go_halfway<duration>(mistake.age, 1s); }
 bool fails_fast(outage_fault& outage) { return set_to(outage.hangs, false); }
 bool one_copy(command_fault& of) { return set_to(of.what.copies, 1U); }
 
@@ -122,6 +124,8 @@ constexpr std::array fault_simplifications{
     simplification{"slow writes take the same time", each_fault, if_a<slow_disk_fault, writes_alike>, false},
     simplification{"clock does not drift", each_fault, if_a<clock_fault, no_drift>, false},
     simplification{"clock half as far off", each_fault, if_a<clock_fault, half_ahead>, false},
+    simplification{"clock is set without a restart", each_fault, if_a<wrong_clock_fault, while_running>, false},
+    simplification{"copy half as old", each_fault, if_a<old_directory_fault, half_as_old>, false},
     simplification{"service fails instead of hanging", each_fault, if_a<outage_fault, fails_fast>, false},
     simplification{"command sent once", each_fault, if_a<command_fault, one_copy>, false},
     simplification{"whatever the event's field", each_fault, any_value, false},

@@ -6,5 +6,5 @@ sim_sources += files(
   'scenario/any_fault.cpp', 'scenario/check_file.cpp', 'scenario/check_scenario.cpp', 'scenario/draw.cpp',
   'scenario/read_faults.cpp', 'scenario/read_plan.cpp', 'scenario/recorded_tables.cpp',
   'scenario/regions.cpp', 'scenario/scenario.cpp', 'scenario/services.cpp',
-  'scenario/write_scenario.cpp',
+  'scenario/write_scenario.cpp', 'scenario/check_mistakes.cpp',
 )

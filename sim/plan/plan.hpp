@@ -12,6 +12,7 @@
 #include "runtime/settings.hpp"
 #include "sagas/engine/domain_list.hpp"
 #include "sagas/engine/resilience/mock_options.hpp"
+#include "sim/plan/mistakes.hpp"
 #include "sim/plan/trigger.hpp"
 
 /// A plan is one run with nothing left to chance but what the seed decides while it runs (whose turn it is, how long a
@@ -236,7 +237,8 @@ struct region_fault {
 
 using fault_action = std::variant<crash_fault, pause_fault, disk_full_fault, disk_error_fault, slow_disk_fault,
                                   bit_rot_fault, clock_fault, link_fault, processor_fault, command_fault, stop_fault,
-                                  backup_fault, restore_fault, outage_fault, region_fault>;
+                                  backup_fault, restore_fault, outage_fault, region_fault, wrong_config_fault,
+                                  old_directory_fault, missing_files_fault, wrong_clock_fault, second_copy_fault>;
 
 struct fault {
   trigger when;
@@ -361,8 +363,9 @@ struct plan {
   std::vector<stored_events> history = {};
   std::vector<query_result> query_results = {};
   std::uint32_t trace_percent = 0;  ///< of the clients' commands; 0: they have no traceparent
-  bool link_streams = false;  ///< each link has its own random stream, so a message changes no other link's delays
-  bool strict = false;        ///< what is otherwise a warning violates its invariant
+  bool link_streams = false;      ///< each link has its own random stream, so a message changes no other link's delays
+  bool strict = false;            ///< what is otherwise a warning violates its invariant
+  bool supervise_clocks = false;  ///< a wrong_clock_fault implies it
   friend bool operator==(const plan&, const plan&) = default;
 };
 

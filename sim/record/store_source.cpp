@@ -148,8 +148,12 @@ result<std::unique_ptr<journal_source>> open_store_source(const std::string& fol
     return failure(error_kind::invalid, "data_dir_unknown",
                    "\"" + folder + "\" contains no node data (no log/CURRENT); specify the node's [node] data_dir",
                    folder);
-  auto opened = storage::open_rocks_store(
-      {.folder = folder, .shards = shards, .on_commit = {}, .on_note = {}, .cipher = std::move(cipher)});
+  auto opened = storage::open_rocks_store({.folder = folder,
+                                           .shards = shards,
+                                           .on_commit = {},
+                                           .on_note = {},
+                                           .cipher = std::move(cipher),
+                                           .only_reads = true});
   if (!opened) {
     auto why = std::move(opened).error();
     if (why.code == "data_dir_locked") why.message += ", or record from the running node with --connect";

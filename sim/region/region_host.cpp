@@ -5,6 +5,8 @@
 #include <utility>
 
 #include "base/assert.hpp"
+#include "runtime/region/control/record.hpp"
+#include "sim/region/primary_copy.hpp"
 #include "sim/region/region_pair.hpp"
 
 namespace bv::sim {
@@ -76,7 +78,7 @@ result<bool> region_host::prepare(const sagas::application& hosted) {
   hosted.register_with(registered);
   preparing_ = true;
   auto prepared =
-      runtime::region::prepare(options_, folder_, registered.aggregates, node_.clock(), node_.notes_of_process());
+      runtime::region::prepare(options_, folder_, registered.aggregates, node_.node_time(), node_.notes_of_process());
   preparing_ = false;
   if (std::exchange(crashed_, false)) {
     start_later();
@@ -118,7 +120,7 @@ result<std::shared_ptr<void>> region_host::configure(runtime::node_options& opti
   starting->site = std::make_unique<runtime::region::site>(
       options_, prepared_,
       runtime::region::site_host{.system = system,
-                                 .time = node_.clock(),
+                                 .time = node_.node_time(),
                                  .folder = folder_,
                                  .store = store,
                                  .links = *starting->links,
@@ -160,6 +162,7 @@ result<void> region_host::before_step(const runtime::durable_cell* cell) {
     return failure(error_kind::unavailable, "disk_failed", "the node has crashed (simulated)");
   };
   if (crashed_) return failed();
+  if (cell == &folder_.cell(runtime::region::addresses_cell)) return {};  // no step of a role change
   const bool stores_cut = !preparing_ && cell == cut_cell_;
   if (!preparing_ && !stores_cut) node_.probe("role_change");
   if (stores_cut || !regions_.injects_crashes() ||
@@ -194,5 +197,27 @@ void region_host::settle_after_crash() {
 }
 
 void region_host::operate(const region_fault& command) { regions_.operations().enqueue(command, node_.number()); }
+
+/// A member's directory does not start without its cluster, so a cluster is copied by a backup.
+void region_host::start_second_copy(duration lasts) {
+  if (prepared_.role != runtime::region::role::primary || !node_.serving() || node_.stopping()) return;
+  const auto suffix = "-copy" + std::to_string(node_.region_copies_.size() + 1);
+  auto options = options_;
+  options.address += suffix;
+  const auto& folder = node_.around_.folder;
+  const auto owned =
+      std::make_shared<primary_copy>(std::move(options), regions_, folder.empty() ? folder : folder + suffix);
+  node_.region_copies_.push_back(owned);
+  auto* const copy = owned.get();
+  const auto start = [this, copy, lasts](const result<void>& filled) {
+    const auto started = filled.and_then([&] { return copy->start(prepared_.stored, lasts); });
+    log(trace_kind::fault, started ? "a second copy starts" : "no second copy: " + describe(started.error()));
+  };
+  if (!node_.seated())
+    return start(node_.disk().copy().and_then([copy](const auto& image) { return copy->disk().put_back(image); }));
+  node_.back_up([copy, start](const result<backup_image>& backup) {
+    start(backup.and_then([copy](const backup_image& image) { return copy->disk().replace(&image); }));
+  });
+}
 
 }  // namespace bv::sim

@@ -36,6 +36,7 @@ class region_host final : public node_region {
   void on_view(operation& request) override;
   runtime::receipt_handler check_fence(runtime::receipt_handler respond) override;
   void operate(const region_fault& command) override;
+  void start_second_copy(duration lasts) override;
 
   void on_written(storage::shard_id shard, bytes_view batch) override;
   bool on_committed(storage::shard_id shard, bytes_view batch, const std::vector<observed_record>& records) override;

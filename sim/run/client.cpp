@@ -216,6 +216,9 @@ void client::send_copy(const shared_conversation& about) {
     };
     asked.reached = around_.in.time().now();
     if (!node.up()) return reply(failure(error_kind::unavailable, "refused", "connection refused"));
+    // Until it learns of a loss, a node serves the lost history.
+    if (asked.stale && around_.in.replicas().is_diverged(node.id().value) && !node.raised_alarms().quarantined)
+      asked.rolled_back = true;
     if (asked.command.empty())
       return node.view({.entity = asked.entity,
                         .wanted = asked.stale ? runtime::consistency::stale : runtime::consistency::linearizable},

@@ -29,6 +29,7 @@ class fault_driver {
     /// A system was reset to a backup that was begun at that time. Its nodes are still down.
     std::function<void(std::uint16_t system, const backup_image&, timestamp begun)> restored = {};
     std::function<void(std::string why)> restore_failed = {};
+    std::function<void(const fault_action&, sim_node&)> make_mistake = {};
   };
   explicit fault_driver(environment around) : around_(std::move(around)), matched_(around_.what.faults.size(), 0) {}
 
@@ -82,6 +83,7 @@ class fault_driver {
   void begin(const restore_fault& restore, sim_node& node);
   void begin(const outage_fault& outage, sim_node& node);
   void begin(const region_fault& command, sim_node& node);
+  void begin(const operator_mistake auto& mistake, sim_node& node) { around_.make_mistake(mistake, node); }
   void attempt_backup(sim_node& node);
   /// Crashes the node. No other fault restarts it during `down`.
   void keep_down(sim_node& node, duration down);

@@ -87,7 +87,7 @@ void runner::read_disks() {
   if (!mutated("disks-read-while-busy")) come_to_rest("when the disks are read");
   bool has_cluster_log = false;
   for (const auto& node : world_.nodes()) {
-    if (!node->up() || !world_.belongs(*node)) continue;
+    if (!node->up() || !world_.belongs(*node) || world_.replicas().is_diverged(node->id().value)) continue;
     auto records = node->read_disk();
     if (!records) {
       broken("log_sound", node->name() + "'s journal can't be read: " + describe(records.error()));
@@ -212,6 +212,8 @@ void runner::judge() {
   }
   outcome_.digest = to_hex(hash128(all));
   outcome_.hash = outcome_.what_happened.hash();
+  outcome_.mistakes = operator_.mistakes();
+  outcome_.reports = operator_.audit().reports();
   outcome_.began = began_;
   outcome_.virtual_time = now() - began_;
   outcome_.turns = world_.turns();

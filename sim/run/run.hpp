@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -33,8 +34,10 @@ struct run_outcome {
   std::vector<std::uint64_t> journal_writes;  ///< of each node, while faults could strike
   std::uint64_t commands_accepted = 0, commands_refused = 0, commands_unknown = 0, sagas_ended = 0;
   run_feedback feedback = {};
-  std::vector<fault> chosen_faults = {};  ///< by the policy; the plan with these appended replays the run
-  std::string warning = {};               ///< the first checker::warning()
+  std::vector<fault> chosen_faults = {};              ///< by the policy; the plan with these appended replays the run
+  std::string warning = {};                           ///< the first checker::warning()
+  std::set<std::string> mistakes = {}, reports = {};  ///< an operator's fault types, and the nodes' error codes
+  std::uint64_t records_lost = 0;                     ///< because a voter was rolled back
 
   [[nodiscard]] bool ok() const { return violations.empty(); }
 };

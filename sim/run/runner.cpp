@@ -7,6 +7,7 @@
 
 #include "sagas/engine/domain.hpp"
 #include "sim/plan/playbook.hpp"
+#include "sim/plan/scenario/check_mistakes.hpp"
 #include "sim/plan/scenario/recorded_tables.hpp"
 #include "sim/region/region_pair.hpp"
 
@@ -44,22 +45,31 @@ runner::runner(const plan& what, const run_options& options)
              {.committed = [this](observed_record record) { committed(std::move(record)); },
               .write_begun = [this](std::uint16_t node, std::uint64_t number) { faults_.on_write(node, number); },
               .disagreed = [this](std::string_view invariant, const std::string& what) { breached(invariant, what); }}),
-      faults_({.what = what,
-               .in = world_,
-               .log = outcome_.what_happened,
-               .contracts = contracts_,
-               .send = [this](const ask_step& step) { send_by_hand(step); },
-               .start_failed =
-                   [this](const std::string& node, const error& why) {
-                     broken("node_starts", node + " does not start again: " + describe(why));
-                   },
-               .unanswered =
-                   [this](const std::string& node, const std::string& request) {
-                     broken("answered", node + " stopped without responding to " + request);
-                   },
-               .restored = [this](std::uint16_t system, const backup_image& backup,
-                                  timestamp begun) { roll_back(system, backup, begun); },
-               .restore_failed = [this](std::string why) { broken("restores", std::move(why)); }}) {
+      faults_(
+          {.what = what,
+           .in = world_,
+           .log = outcome_.what_happened,
+           .contracts = contracts_,
+           .send = [this](const ask_step& step) { send_by_hand(step); },
+           .start_failed =
+               [this](const std::string& node, const error& why) {
+                 broken("node_starts", node + " does not start again: " + describe(why));
+               },
+           .unanswered =
+               [this](const std::string& node, const std::string& request) {
+                 broken("answered", node + " stopped without responding to " + request);
+               },
+           .restored = [this](std::uint16_t system, const backup_image& backup,
+                              timestamp begun) { roll_back(system, backup, begun); },
+           .restore_failed = [this](std::string why) { broken("restores", std::move(why)); },
+           .make_mistake = [this](const fault_action& mistake, sim_node& node) { operator_.enqueue(mistake, node); }}),
+      operator_({.what = what,
+                 .simulated = world_,
+                 .log = outcome_.what_happened,
+                 .send = [this](const ask_step& step) { send_by_hand(step); },
+                 .start = [this](sim_node& node) { faults_.start(node); },
+                 .violated = std::bind_front(&runner::broken, this)}) {
+  world_.replicas().on_loss(std::bind_front(&runner::lose_batches, this));
   observe(options);
 }
 
@@ -114,6 +124,7 @@ void runner::tell_violations() {
 void runner::sample() {
   if (world_.steps() < next_sample_) return;
   next_sample_ = world_.steps() + steps_between_samples;
+  operator_.audit().check_alarms();
   for (const auto& node : world_.nodes()) {
     if (!node->up()) continue;
     const auto load = node->load();
@@ -155,12 +166,14 @@ bool runner::at_rest() {
   const auto may_run_on = [this](const auto& saga) { return expects_running(saga.second); };
   return std::ranges::all_of(clients_, [](const auto& one) { return one->done(); }) &&
          std::ranges::all_of(workloads_, [](const auto& load) { return load->done(); }) &&
-         std::ranges::all_of(board_.sagas_under_way(), may_run_on) && !faults_.busy() && world_.at_rest();
+         std::ranges::all_of(board_.sagas_under_way(), may_run_on) && !faults_.busy() && !operator_.busy() &&
+         world_.at_rest();
 }
 
 result<void> runner::prepare() {
   BV_TRY(check_service_doubles(what_));
   if (const auto problems = check_recorded_tables(what_); !problems.empty()) return failure(problems.front());
+  if (const auto problems = check_mistakes(what_); !problems.empty()) return failure(problems.front());
   if (what_.hosted) BV_TRY(check_schedules(*what_.hosted));
   BV_ASSIGN(checkers_, make_checkers(what_));
   for (const auto& script : what_.clients) {
@@ -261,6 +274,7 @@ run_outcome runner::end() {
     for (std::size_t i = 0; i < world_.nodes().size(); ++i)
       outcome_.journal_writes[i] = world_.nodes()[i]->disk().writes() - outcome_.journal_writes[i];
     if (observer_) observer_->end_faults();
+    operator_.heal();
     faults_.heal();
     const auto healthy_since = struck_ || !what_.faults.empty() ? now() : began_;
     const bool settled = settle();
@@ -273,11 +287,14 @@ run_outcome runner::end() {
       audit_read_models();
       read_spans();
     }
+    operator_.audit().check_alarms();
+    audit_true_time();
     restart_all();
     look_at_all();
     read_disks();
     audit_regions();
     rebuild_read_models();
+    operator_.audit().check_alarms();
     stop_all();
   }
   judge();

@@ -11,6 +11,7 @@
 #include "sim/run/fault_driver.hpp"
 #include "sim/run/feedback/run_observer.hpp"
 #include "sim/run/history_feeder.hpp"
+#include "sim/run/mistakes/simulated_operator.hpp"
 #include "sim/run/run.hpp"
 #include "sim/run/scoreboard.hpp"
 #include "sim/run/workload.hpp"
@@ -68,6 +69,8 @@ class runner {
   /// Notes the money that sagas may have moved with those of `records` that are lost.
   void allow_for_lost_sagas(const std::vector<observed_record>& records,
                             const std::function<bool(const observed_record&)>& lost);
+  void lose_batches(storage::shard_id shard, storage::log_index from);
+  void audit_true_time();
   result<void> set_up_regions();
   void audit_regions();
   /// Reports a violation if the plan checks that invariant.
@@ -108,6 +111,7 @@ class runner {
   std::shared_ptr<region_pair> regions_;  ///< null without regions; outlives the nodes
   world world_;
   fault_driver faults_;
+  simulated_operator operator_;
   std::unique_ptr<run_observer> observer_;  ///< null unless feedback, a policy or a trigger needs it
   history_feeder history_{what_, world_};
   std::vector<std::unique_ptr<checker>> checkers_;

@@ -36,6 +36,7 @@ enum class unrest : std::uint8_t {
   backup,
   unapplied,
   replicas_differ,
+  mistake,
   read_model_stopped,
   read_model_behind,
   subscription_behind,
@@ -66,6 +67,7 @@ const char* describe_unrest(unrest reason) {
     case unrest::backup: return "a backup has not finished";
     case unrest::unapplied: return "a replica has not applied all committed batches";
     case unrest::replicas_differ: return "replicas have different commit indexes";
+    case unrest::mistake: return "the nodes have not recovered from an operator's mistake";
     case unrest::read_model_stopped: return "a read model has stopped";
     case unrest::read_model_behind: return "a read model is behind";
     case unrest::subscription_behind: return "a subscription is behind";
@@ -181,6 +183,7 @@ std::string runner::restless() {
   }
   add_replica_unrest(world_, found);
   if (regions_) add_region_unrest(*regions_, found);
+  if (operator_.busy()) found.try_emplace(unrest::mistake);
   if (faults_.busy()) found.try_emplace(unrest::backup);
 
   for (const auto& [node, saga] : board_.sagas_under_way())

@@ -6,3 +6,4 @@ sim_sources += files(
   'services/callback_sender.cpp', 'services/scripted_service.cpp', 'tracing/sim_node_spans.cpp',
 )
 sim_sources += files('history/recorded_inputs.cpp', 'quorum/voter_book.cpp')
+sim_sources += files('mistakes/node_disk_copies.cpp', 'mistakes/replica_book_rollbacks.cpp', 'mistakes/sim_node_mistakes.cpp')

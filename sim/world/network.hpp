@@ -37,6 +37,7 @@ class network {
   void set_usual(const std::string& from, const std::string& to, const link_conditions& usual) {
     usual_links_[{from, to}] = usual;
   }
+  [[nodiscard]] bool has_faults() const { return !links_.empty(); }
   /// All links are as they usually are.
   void heal();
 

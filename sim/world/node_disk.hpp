@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -18,6 +19,13 @@
 #include "storage/store.hpp"
 
 namespace bv::sim {
+
+/// A copy of a disk, like the snapshot of a virtual machine's volume.
+struct disk_image {
+  std::shared_ptr<storage::memory_disk> memory = {};
+  std::map<std::string, bytes> files = {};  ///< by relative path
+  std::set<backup_image::cursor_key> cursor_keys = {};
+};
 
 /// One node's disk: outlives the node's process, and decides how long a write takes, whether it fails and what a crash
 /// leaves of it.
@@ -64,6 +72,12 @@ class node_disk {
   void settle_after_crash();
   /// Replaces the disk by one that holds `backup`, or nothing if that is null. No store may be open.
   result<void> replace(const backup_image* backup);
+  /// A store may be open.
+  [[nodiscard]] result<disk_image> copy() const;
+  /// Replaces the disk's content. The image may be that of another node. No store may be open.
+  result<void> put_back(const disk_image& image);
+  /// Deletes `log/*.log` or all of `log/`, in tier rocks. No store may be open.
+  result<void> delete_log_files(bool only_wal);
   /// Every cursor that was ever written.
   [[nodiscard]] const std::set<backup_image::cursor_key>& cursor_keys() const { return cursor_keys_; }
 

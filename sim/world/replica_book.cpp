@@ -44,30 +44,47 @@ void replica_book::written(std::uint64_t node, shard_id shard, log_index index, 
 /// What is committed, and was on its disk, it may have told others of any term.
 void replica_book::truncated(std::uint64_t node, shard_id shard, log_index from, term_number now) {
   voters_.truncated(node, shard, from);
+  if (const auto copied = rollbacks_.find({shard, node}); copied != rollbacks_.end() && copied->second.is_duplicate)
+    return;
+  if (diverged_from_.contains({shard, node}) && from <= known_committed_[{shard, node}])
+    broken_(breach::promises_kept, name_of(node) + " drops " + text_of(shard, from) + ", which the others have lost");
   for (auto at = held_.lower_bound({shard, from}); at != held_.end() && at->first.first == shard; ++at) {
-    const auto had = at->second.extract(node);
     const auto known = committed_.find(at->first);
-    if (!had.empty() && known != committed_.end() && known->second.hash == had.mapped())
+    const bool is_unavoidable = known != committed_.end() && known_committed_[{shard, node}] < at->first.second &&
+                                is_at_risk(at->first, known->second);
+    const auto had = at->second.extract(node);
+    if (!is_unavoidable && !had.empty() && known != committed_.end() && known->second.hash == had.mapped())
       broken_(breach::promises_kept,
               name_of(node) + " drops " + text_of(shard, at->first.second) + ", which is committed");
   }
   const auto found = told_.find({shard, node});
   if (found == told_.end() || found->second.term != now.value || found->second.last < from.value) return;
+  if (is_forgotten({shard, now.value})) return;  // the term may have two leaders
   broken_(breach::promises_kept,
           name_of(node) + " drops " + text_of(shard, from) + " and later batches, but acknowledged to the leader of " +
               text_of({shard, now.value}) + " all batches up to " + std::to_string(found->second.last));
+}
+
+/// Retention may have changed `told`, here or where it came from.
+bool replica_book::is_same(const batch& original, const batch& told) {
+  if (original.hash == told.hash) return true;
+  const auto opened = storage::batch_reader::open(told.data);
+  return opened && opened->knows_retention() && says_less(told.data, original.data);
 }
 
 bool replica_book::add(std::uint64_t node, shard_id shard, log_index index, bytes_view data) {
   const auto opened = storage::batch_reader::open(data);
   BV_ASSERT(opened, "a batch is committed that can't be read");
   const batch told{hash64(data), opened->term(), bytes(data)};
+  const bool follows = follows_history(node, {shard, index}, told);
+  auto& known = known_committed_[{shard, node}];
+  known = std::max(known, index);
+  if (!follows) return false;
   const auto [at, is_new] = committed_.try_emplace({shard, index}, told);
   const auto what = text_of(shard, index);
   if (!is_new) {
-    // Retention may have been at it, here or where it came from.
-    const bool same = at->second.hash == told.hash || (opened->knows_retention() && says_less(data, at->second.data));
-    if (!same) broken_(breach::replicas_agree, name_of(node) + " committed different contents as " + what);
+    if (!is_same(at->second, told))
+      broken_(breach::replicas_agree, name_of(node) + " committed different contents as " + what);
     return false;
   }
   ends_[shard] = index;
@@ -81,9 +98,7 @@ bool replica_book::add(std::uint64_t node, shard_id shard, log_index index, byte
   else if (told.term < before->second.term)
     broken_(breach::replicas_agree,
             what + " has term " + std::to_string(told.term.value) + ", but the previous batch has a later term");
-  voter_book::node_set holders;
-  for (const auto& [holder, hash] : held_[{shard, index}])
-    if (hash == told.hash) holders.insert(holder);
+  const auto holders = holders_of({shard, index}, told, true);
   if (const auto copies = voters_.count_copies(node, shard, index, holders); !copies.has_quorum())
     broken_(breach::commits_are_safe, name_of(node) + " considers " + what + " committed, but it is on " +
                                           std::to_string(copies.count) + " disks; a quorum is " +
@@ -105,6 +120,7 @@ void replica_book::restored(const std::vector<log_index>& cut) {
 void replica_book::started(std::uint64_t node) { ends_at_start_[node] = ends_; }
 
 void replica_book::serves(std::uint64_t node, const std::vector<log_index>& taken_in) {
+  if (has_rollbacks()) return;  // the leaders may lack committed batches too
   for (const auto& [shard, end] : ends_at_start_[node])
     if (taken_in.at(shard.value) < end)
       broken_(breach::served_when_level, name_of(node) + " leads a shard, and lacks " + text_of(shard, end) +
@@ -128,13 +144,14 @@ void replica_book::first_to_commit(std::uint64_t node, shard_id shard, log_index
 
 void replica_book::vote(std::uint64_t voter, std::uint64_t candidate, const shard_term& in) {
   const auto cast = votes_[in].try_emplace(voter, candidate).first->second;
-  if (cast != candidate)
+  if (cast != candidate && !is_forgotten(in, voter))
     broken_(breach::promises_kept,
             name_of(voter) + " votes for " + name_of(cast) + " and for " + name_of(candidate) + " in " + text_of(in));
 }
 
 void replica_book::lead(std::uint64_t node, const shard_term& in) {
   const auto [leader, is_new] = leaders_.try_emplace(in, node);
+  if (is_forgotten(in)) return;
   if (leader->second != node)
     broken_(breach::one_leader_a_term, name_of(leader->second) + " and " + name_of(node) + " both lead " + text_of(in));
   if (!is_new || in.second <= bootstrap_term) return;

@@ -37,6 +37,7 @@ class replica_book {
   void truncated(std::uint64_t node, storage::shard_id shard, storage::log_index from, storage::term_number now);
   /// A node holds `data` to be committed at that place. True if nobody told it before.
   bool add(std::uint64_t node, storage::shard_id shard, storage::log_index index, bytes_view data);
+  [[nodiscard]] storage::log_index last_committed(storage::shard_id shard) const { return ends_.at(shard); }
   /// The batch as it was when it was first held to be committed.
   [[nodiscard]] const bytes& whole(storage::shard_id shard, storage::log_index index) const {
     return committed_.at({shard, index}).data;
@@ -46,6 +47,20 @@ class replica_book {
 
   /// A new cluster continues the logs after `cut`, by shard. Everything else is forgotten.
   void restored(const std::vector<storage::log_index>& cut);
+
+  // Voters that run on a copy of their data directory (mistakes/replica_book_rollbacks.cpp).
+
+  /// The node has forgotten its votes, and its batches after `kept`. `is_duplicate`: only one of its two processes has.
+  void rolled_back(std::uint64_t node, storage::shard_id shard, storage::log_index kept, bool is_duplicate);
+  /// All nodes agree again, so nothing more can be lost.
+  void end_rollbacks() { rollbacks_.clear(); }
+  [[nodiscard]] bool has_rollbacks() const { return !rollbacks_.empty(); }
+  /// The disk of a starting node shows that the log is committed up to `through`.
+  void remembers(std::uint64_t node, storage::shard_id shard, storage::log_index through);
+  /// Whether the node considers a lost batch committed.
+  [[nodiscard]] bool is_diverged(std::uint64_t node) const;
+  /// `handler` is told that the committed batches from an index on are lost, before others replace them.
+  void on_loss(std::function<void(storage::shard_id, storage::log_index)> handler) { on_loss_ = std::move(handler); }
 
   /// Whether the node was seen to lead that term.
   [[nodiscard]] bool leads(std::uint64_t node, storage::shard_id shard, storage::term_number term) const {
@@ -75,6 +90,23 @@ class replica_book {
   using place = std::pair<storage::shard_id, storage::log_index>;
   using shard_term = std::pair<storage::shard_id, std::uint64_t>;
 
+  using replica = std::pair<storage::shard_id, std::uint64_t>;  ///< a shard and a node
+  struct rollback {
+    storage::log_index kept;
+    std::uint64_t term = 0;  ///< the latest in which it may have made a promise
+    bool is_duplicate = false;
+  };
+
+  [[nodiscard]] static bool is_same(const batch& original, const batch& told);
+  /// `with_rolled_back`: whether the nodes that may have forgotten the batch are added or removed.
+  [[nodiscard]] voter_book::node_set holders_of(const place& where, const batch& content, bool with_rolled_back) const;
+  /// Whether the batch has no quorum without the nodes that may have forgotten it.
+  [[nodiscard]] bool is_at_risk(const place& where, const batch& content) const;
+  /// Whether that node, or with 0 any node, may have forgotten a promise of the term.
+  [[nodiscard]] bool is_forgotten(const shard_term& term, std::uint64_t node = 0) const;
+  /// Notes a loss that the commit of `told` reveals. Returns false if the node is left with the lost history.
+  bool follows_history(std::uint64_t node, const place& where, const batch& told);
+  void lose_from(const place& first);
   void vote(std::uint64_t voter, std::uint64_t candidate, const shard_term& in);
   void lead(std::uint64_t node, const shard_term& in);
 
@@ -92,6 +124,11 @@ class replica_book {
   std::map<std::pair<storage::shard_id, std::uint64_t>, told> told_;
   std::map<shard_term, std::map<std::uint64_t, std::uint64_t>> votes_;  ///< candidates by voter
   std::map<shard_term, std::uint64_t> leaders_;
+  std::map<replica, rollback> rollbacks_;
+  std::map<replica, storage::log_index> known_committed_;
+  std::map<replica, storage::log_index> diverged_from_;
+  std::multimap<place, batch> lost_;
+  std::function<void(storage::shard_id, storage::log_index)> on_loss_ = [](storage::shard_id, storage::log_index) {};
 };
 
 }  // namespace bv::sim

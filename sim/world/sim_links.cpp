@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/hash.hpp"
+
 namespace bv::sim {
 
 sim_links::sim_links(std::string name, std::uint64_t life, event_heap& time, network& net, switchboard& board)
@@ -72,9 +74,16 @@ void sim_links::dial(const std::string& address) {
   });
 }
 
+/// A simulated process cannot announce another's address, so it counts as dialed without a connection from this end.
+result<void> sim_links::admit(const process& peer, const runtime::node_hello& hello) {
+  BV_TRY(listener_->admit(hello));
+  return listener_->admit_process(
+      hello, {hash64(peer.address) + peer.life, addresses_.contains(peer.address) ? peer.address : std::string()});
+}
+
 void sim_links::on_hello(const process& dialer, const runtime::node_hello& hello) {
   if (dialer.node == self_.node) return;
-  if (const auto admitted = listener_->admit(hello); !admitted)
+  if (const auto admitted = admit(dialer, hello); !admitted)
     return net_.send(name_, dialer.address, "a rejection",
                      at(dialer, [why = admitted.error()](sim_links& remote) { remote.listener_->on_refused(why); }));
   net_.send(name_, dialer.address, "a response to a hello",
@@ -85,7 +94,7 @@ void sim_links::on_hello(const process& dialer, const runtime::node_hello& hello
 
 void sim_links::on_hello_response(const process& listener, const runtime::node_hello& hello,
                                   const runtime::node_hello& own) {
-  if (!listener_->admit(hello)) return;
+  if (!admit(listener, hello)) return;
   if (self_.node < listener.node) return decide(listener, hello, own);
   net_.send(name_, listener.address, "an acceptance",
             at(listener, [dialer = identity(), hello, own](sim_links& remote) { remote.decide(dialer, own, hello); }));

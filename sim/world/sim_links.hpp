@@ -83,6 +83,7 @@ class sim_links final : public runtime::interconnect {
   void later(duration delay, std::function<void()> action);
 
   void dial(const std::string& address);
+  result<void> admit(const process& peer, const runtime::node_hello& hello);
   void on_hello(const process& dialer, const runtime::node_hello& hello);
   void on_hello_response(const process& listener, const runtime::node_hello& hello, const runtime::node_hello& own);
   void decide(const process& peer, const runtime::node_hello& hello, const runtime::node_hello& own);

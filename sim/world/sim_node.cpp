@@ -33,7 +33,7 @@ void shorten_log(const short_log& wanted, runtime::retention_options& options) {
 
 sim_node::sim_node(std::uint16_t number, environment around)
     : number_(number),
-      name_(node_name_of(number)),
+      name_(node_name_of(number) + around.suffix),
       around_(std::move(around)),
       clock_(around_.time),
       disk_(
@@ -62,6 +62,7 @@ sim_node::sim_node(std::uint16_t number, environment around)
   });
   disk_.on_truncate([this](storage::shard_id shard, storage::log_index from) {
     probe("log_truncated", shard);
+    see_duplicate_admitted();
     const auto hard = process_ ? process_->store.log->read_hard_state(shard) : storage::hard_state{};
     if (hard && around_.replicas) around_.replicas->truncated(id().value, shard, from, hard->term);
   });
@@ -93,9 +94,11 @@ void sim_node::take_founding_seat(runtime::node_id history) {
 
 result<void> sim_node::start() {
   BV_ASSERT(!process_, "a node is started while it runs");
+  if (is_blocked_) return {};
   if (around_.what.where.clustered() && !seat_ && !region_) return wait_to_be_let_in();
   const auto& what = around_.what;
   const auto seed = runtime::derive_seed(what.seed, "process/" + name_ + "/" + std::to_string(++starts_));
+  supervise_clock();
   auto starting = std::make_unique<process>(*this);
   if (region_) {
     BV_ASSIGN(const bool prepared, region_->prepare(starting->hosted));
@@ -116,7 +119,9 @@ result<void> sim_node::start() {
                                 .retention = {},
                                 .cluster = place_in_cluster(),
                                 .tracing = tracer_};
+  options.supervisor = supervisor_.get();
   if (options.cluster) {
+    options.cluster->on_expelled = [this](const error&) { is_expelled_ = true; };
     starting->links = std::make_unique<sim_links>(name_, starts_, around_.time, *around_.net, *around_.board);
     if (around_.replicas)
       starting->links->watch([this](runtime::node_id to, bytes_view frame) { see_frame(to, frame); });
@@ -129,14 +134,16 @@ result<void> sim_node::start() {
   if (region_) {
     BV_ASSIGN(starting->site, region_->configure(options, turns_->system(), starting->store));
   }
-  starting->actors = std::make_unique<runtime::node>(turns_->system(), starting->store, clock_, std::move(options));
+  starting->actors =
+      std::make_unique<runtime::node>(turns_->system(), starting->store, node_time(), std::move(options));
   if (region_) region_->attach(*starting->actors);
-  starting->attach_sagas(clock_, seed, query_results_);
+  starting->attach_sagas(node_time(), seed, query_results_);
   process_ = std::move(starting);
   around_.log.add(around_.time.now(), trace_kind::node, name_, "starts");
   probe("node_starting");
   if (around_.replicas) {
     around_.replicas->started(id().value);
+    BV_TRY(see_remembered());
   } else if (!region_ || !region_->is_follower()) {
     BV_TRY(see_unseen());
     process_->following = process_->actors->events().follow(
@@ -158,7 +165,9 @@ result<void> sim_node::wait_to_be_let_in() {
   if (newcomer_) return {};
   const auto& where = around_.what.where;
   std::vector<std::string> seeds;
-  for (std::uint16_t i = 0; i < where.bootstrap_nodes(); ++i) seeds.push_back(node_name_of(i));
+  // A replaced node may have outlived all founders.
+  for (std::uint16_t i = 0; i < (seat_id_ ? where.nodes : where.bootstrap_nodes()); ++i)
+    seeds.push_back(node_name_of(i));
   around_.log.add(around_.time.now(), trace_kind::node, name_, "waits to be let in");
   newcomer_ = std::make_unique<newcomer>(
       runtime::node_hello{
@@ -208,7 +217,7 @@ std::optional<runtime::cluster_options> sim_node::place_in_cluster() const {
   if (!seat_) return std::nullopt;
   runtime::cluster_options place{.self = {.node = id(),
                                           .cluster = seat_->founded.cluster,
-                                          .name = name_,
+                                          .name = node_name_of(number_),
                                           .address = name_,
                                           .feature_level = runtime::own_feature_level()},
                                  .founded = seat_->founded,

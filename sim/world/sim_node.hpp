@@ -9,6 +9,8 @@
 
 #include "base/probes/probe.hpp"
 #include "runtime/node/node.hpp"
+#include "runtime/time/clock_supervisor.hpp"
+#include "runtime/time/supervised_clock.hpp"
 #include "sagas/engine/application.hpp"
 #include "sim/observe/observation.hpp"
 #include "sim/world/actor_turns.hpp"
@@ -40,6 +42,7 @@ class sim_node {
     network* net = nullptr;            ///< these three only in a cluster
     switchboard* board = nullptr;
     replica_book* replicas = nullptr;
+    std::string suffix = {};  ///< of the name and address of a second copy
   };
   sim_node(std::uint16_t number, environment around);
   ~sim_node();
@@ -69,6 +72,40 @@ class sim_node {
   /// Replaces the disk of a node that is down. Node number `seed` gets the backup; the other nodes of its cluster get
   /// empty disks, and together they create a new cluster.
   result<void> restore(const backup_image& backup, std::uint16_t seed);
+
+  // Operators' mistakes and their remedies (mistakes/sim_node_mistakes.cpp).
+
+  struct directory_copy {
+    disk_image disk;
+    std::map<std::uint16_t, storage::log_index> committed;  ///< by shard
+  };
+  /// What the running process reports about itself.
+  struct alarms {
+    bool quarantined = false, disputed = false;
+    bool clock_skewed = false;
+    bool expelled = false;  ///< as the second process of a member
+  };
+  [[nodiscard]] alarms raised_alarms() const;
+  /// Restarts the monotonic clock of a node that is down.
+  void reboot() { booted_at_ = around_.time.now(); }
+  /// While it is blocked, start() does nothing.
+  void block_starts(bool blocked) { is_blocked_ = blocked; }
+  [[nodiscard]] storage::directory_facts directory_facts() const;
+  [[nodiscard]] result<directory_copy> copy_directory() const;
+  /// Gives a member that is down an earlier copy of its directory.
+  result<void> roll_back(const directory_copy& copy);
+  /// Gives a member that is down an empty directory, and so a new ID.
+  result<void> empty_directory();
+  /// The same member at another address, on a copy of its directory. It is not started.
+  [[nodiscard]] result<std::unique_ptr<sim_node>> duplicate(const std::string& suffix) const;
+  /// Whether this is a duplicate, and a member has linked with it.
+  [[nodiscard]] bool is_admitted_duplicate() const { return is_admitted_duplicate_; }
+  /// Up to where the retention of the running process has dropped records of the type.
+  [[nodiscard]] storage::log_index dropped_through(std::string_view type, storage::shard_id shard) const;
+  /// That of its latest process. Null unless the plan supervises clocks.
+  [[nodiscard]] runtime::clock_supervisor* supervisor() const { return supervisor_.get(); }
+  /// The time that its latest process uses. clock() is the machine's.
+  [[nodiscard]] const runtime::clock& node_time() const;
 
   [[nodiscard]] bool up() const { return process_ != nullptr; }
   /// In a cluster: it knows that it is one of its nodes, or was. Else it waits to be let in: it is not up, and asks.
@@ -131,6 +168,10 @@ class sim_node {
   friend class region_host;
   struct process;
   [[nodiscard]] runtime::gateway& entities();
+  void supervise_clock();
+  /// Tells the replica book what the disk of a starting member holds, if the plan can roll a member back.
+  result<void> see_remembered();
+  void see_duplicate_admitted();
   result<void> wait_to_be_let_in();
   [[nodiscard]] runtime::node_id id_of(std::uint16_t number) const;
   /// `history`: the node that has a restored log, if any.
@@ -168,9 +209,14 @@ class sim_node {
   environment around_;
   scripted_queries query_results_{around_.what};
   node_clock clock_;
+  std::unique_ptr<runtime::supervised_clock> supervised_time_;
+  std::unique_ptr<runtime::clock_supervisor> supervisor_;
+  std::optional<runtime::clock_sample> stored_jump_;  ///< kept beside the disk
+  timestamp booted_at_ = around_.time.now();
   node_disk disk_;
   std::uint64_t starts_ = 0, requests_ = 0, restores_ = 0;
   bool stopping_ = false;
+  bool is_blocked_ = false, is_rolled_back_ = false, is_expelled_ = false, is_admitted_duplicate_ = false;
   timestamp paused_until_, stop_began_;
   std::map<std::uint16_t, storage::log_index> seen_;  ///< by shard: records up to there were handed on
   /// Batches before retention, if there is no replica_book.
@@ -180,8 +226,9 @@ class sim_node {
   std::unique_ptr<process> process_;
   std::unique_ptr<newcomer> newcomer_;
   std::optional<runtime::found_cluster> seat_;  ///< kept beside the disk
-  std::optional<runtime::node_id> seat_id_;     ///< given by a role change of its region
+  std::optional<runtime::node_id> seat_id_;     ///< after a role change of its region, or a replacement
   node_region* region_ = nullptr;
+  std::vector<std::shared_ptr<void>> region_copies_;  ///< here, because they must end before the world's network
   std::shared_ptr<runtime::tracer> tracer_;
   observed_traces traced_;
   std::int64_t live_max_ = 0, in_flight_max_ = 0;

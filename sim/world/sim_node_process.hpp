@@ -26,7 +26,7 @@ struct sim_node::process {
       for (auto& service : domain.services)
         service = std::make_shared<sagas::downstream>(
             service->name(), node.around_.services.at(service->name()).reached_from(node.name_, alive),
-            service->policy(), node.clock_, later, service->fallback());
+            service->policy(), node.node_time(), later, service->fallback());
     return domains;
   }
 
@@ -35,7 +35,7 @@ struct sim_node::process {
     if (const auto scripted = of.around_.services.find(service.name); scripted != of.around_.services.end())
       endpoint = &scripted->second;
     return std::make_shared<sagas::downstream>(std::string(service.name), endpoint->reached_from(of.name_, alive),
-                                               service.policy, of.clock_, later);
+                                               service.policy, of.node_time(), later);
   }
 
   /// The primary service and the plan's HTTP services.
@@ -44,9 +44,9 @@ struct sim_node::process {
     if (const auto* primary = primary_service_of(node.around_.what.hosted))
       services.push_back(processor_for(node, *primary));
     for (const auto& name : http_service_names(node.around_.what))
-      services.push_back(
-          std::make_shared<sagas::downstream>(name, node.around_.services.at(name).reached_from(node.name_, alive),
-                                              limits_of_service(node.around_.what, name).policy(), node.clock_, later));
+      services.push_back(std::make_shared<sagas::downstream>(
+          name, node.around_.services.at(name).reached_from(node.name_, alive),
+          limits_of_service(node.around_.what, name).policy(), node.node_time(), later));
     return services;
   }
 

@@ -142,6 +142,7 @@ void sim_node::see_whether_it_leads() {
 }
 
 void sim_node::see_frame(runtime::node_id to, bytes_view data) {
+  see_duplicate_admitted();
   runtime::frames::frame sent;
   if (!runtime::frames::decode(data, sent)) return;
   if (const auto* const said = std::get_if<replication::body>(&sent.content))
@@ -176,18 +177,19 @@ std::vector<const schema::query_contract*> sim_node::queries() const {
 result<bytes> sim_node::answer(std::string_view query, bytes_view parameters, const runtime::caller& from,
                                std::string_view tenant) const {
   for (const auto& one : process_->queries())
-    if (one->contract().name() == query) return one->answer(parameters, {from, clock_.now()}, tenant);
+    if (one->contract().name() == query) return one->answer(parameters, {from, node_time().now()}, tenant);
   return failure(error_kind::not_found, "unknown_query", "there is no query '" + std::string(query) + "'");
 }
 
 timestamp sim_node::next_timer(timestamp after, timestamp limit) const {
   if (!process_) return limit;
   limit = std::min(limit, clock_.timer_after(after).value_or(limit));
-  const storage::due_entity from{.due = clock_.now() - (around_.time.now() - after) + duration{1}, .entity = {}};
+  const auto machine_ahead = clock_.now() - node_time().now();
+  const storage::due_entity from{.due = node_time().now() - (around_.time.now() - after) + duration{1}, .entity = {}};
   for (std::uint16_t i = 0; i < around_.what.where.shards; ++i) {
     constexpr timestamp any_time{std::numeric_limits<std::int64_t>::max()};
     const auto due = process_->store.derived->due(storage::shard_id{i}, from, any_time, 1);
-    if (due && !due->empty()) limit = std::min(limit, clock_.world_time_of(due->front().due));
+    if (due && !due->empty()) limit = std::min(limit, clock_.world_time_of(due->front().due + machine_ahead));
   }
   return limit;
 }

@@ -10,13 +10,19 @@ timestamp node_clock::now() const {
   // Whole seconds are multiplied separately: years of microseconds times parts per million would overflow.
   const auto us = (world - since_).count() / 1000;
   const auto drifted_us = us / 1'000'000 * setting_.drift_ppm + us % 1'000'000 * setting_.drift_ppm / 1'000'000;
-  return world + setting_.ahead_by + duration{drifted_us * 1000};
+  return world + setting_.ahead_by + error_ + duration{drifted_us * 1000};
 }
 
 void node_clock::set(const clock_setting& to) {
   earlier_offsets_ = offsets();
   setting_ = to;
   since_ = world_.now();
+  ++times_set_;
+}
+
+void node_clock::set_error(duration ahead_by) {
+  earlier_offsets_ = offsets();
+  error_ = ahead_by;
   ++times_set_;
 }
 

@@ -20,6 +20,8 @@ class node_clock final : public runtime::clock {
   timestamp now() const override;
   /// The clock is set: it may step.
   void set(const clock_setting& to);
+  /// Adds an operator's error to the setting, in place of the previous error.
+  void set_error(duration ahead_by);
   [[nodiscard]] std::uint64_t times_set() const { return times_set_; }
   /// The world's time when this clock shows `moment`. With drift, a time between now and then.
   [[nodiscard]] timestamp world_time_of(timestamp moment) const;
@@ -36,6 +38,7 @@ class node_clock final : public runtime::clock {
  private:
   const event_heap& world_;
   clock_setting setting_;
+  duration error_{};
   timestamp since_;  ///< when it was set; drift counts from there
   offset_range earlier_offsets_;
   std::uint64_t times_set_ = 0;

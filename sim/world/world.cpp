@@ -48,9 +48,17 @@ world::world(const plan& what, trace& log, const std::string& folder, hooks with
                                  .net = &net_,
                                  .board = &board_,
                                  .replicas = what.where.clustered() ? &replicas_ : nullptr}));
+  for (const auto& node : nodes_) scheduled_.push_back(node.get());
 }
 
 world::~world() = default;
+
+result<sim_node*> world::start_duplicate(const sim_node& original) {
+  BV_ASSIGN(auto copy, original.duplicate("-copy" + std::to_string(duplicates_.size() + 1)));
+  scheduled_.push_back(duplicates_.emplace_back(std::move(copy)).get());
+  BV_TRY(scheduled_.back()->start());
+  return scheduled_.back();
+}
 
 runtime::membership::view_ptr world::newest_members() const {
   runtime::membership::view_ptr newest;
@@ -111,8 +119,8 @@ bool world::at_rest() const {
 sim_node* world::next_to_move() {
   sim_node* chosen = nullptr;
   std::uint64_t candidates = 0;
-  for (const auto& one : nodes_)
-    if (!one->idle() && (++candidates == 1 || lots_.below(candidates) == 0)) chosen = one.get();
+  for (auto* const one : scheduled_)
+    if (!one->idle() && (++candidates == 1 || lots_.below(candidates) == 0)) chosen = one;
   return chosen;
 }
 
@@ -137,7 +145,7 @@ std::optional<timestamp> world::update_suspension() {
     suspended_ = !suspended_;
     has_skipped_ = true;
     net_.set_suspended(suspended_);
-    for (const auto& node : nodes_) node->pass_to(now);
+    for (auto* const node : scheduled_) node->pass_to(now);
   }
   return suspended_ ? std::optional(resume_at) : std::nullopt;
 }
@@ -162,20 +170,17 @@ bool world::step(timestamp limit) {
     if (node->region()) node->region()->after_turn();
     running_node_.reset();
     ++turns_;
-    log_.turn(time_.now(),
-              static_cast<std::uint16_t>(
-                  std::ranges::find_if(nodes_, [&](const auto& one) { return one.get() == node; }) - nodes_.begin()),
-              actor.value_or(0));
+    log_.turn(time_.now(), node->number(), actor.value_or(0));
     return true;
   }
   if (time_.run_one()) return true;
   auto next = time_.next();
-  for (const auto& one : nodes_)
+  for (const auto* const one : scheduled_)
     if (const auto due = one->next_due(); due && (!next || *due < *next)) next = due;
   const bool within = next && *next <= limit;
   if (is_interrupted_before(within ? *next : limit)) return true;
   time_.pass_to(std::max(time_.now(), within ? *next : limit));
-  for (const auto& one : nodes_) one->pass_to(time_.now());
+  for (auto* const one : scheduled_) one->pass_to(time_.now());
   return within;
 }
 

@@ -56,6 +56,8 @@ class world {
   [[nodiscard]] network& net() { return net_; }
   [[nodiscard]] processor_endpoint& processor() { return processor_; }
   [[nodiscard]] std::vector<std::unique_ptr<sim_node>>& nodes() { return nodes_; }
+  /// Starts sim_node::duplicate(). It takes turns and lives as long as the world, but is not one of nodes().
+  result<sim_node*> start_duplicate(const sim_node& original);
   /// "processor", an HTTP service of the plan, or a service of a hosted domain.
   [[nodiscard]] service_endpoint& service(const std::string& name);
   [[nodiscard]] replica_book& replicas() { return replicas_; }
@@ -111,6 +113,8 @@ class world {
   switchboard board_;
   replica_book replicas_;
   std::vector<std::unique_ptr<sim_node>> nodes_;
+  std::vector<std::unique_ptr<sim_node>> duplicates_;
+  std::vector<sim_node*> scheduled_;  ///< the nodes, then the duplicates
   callback_sender callbacks_;
   std::uint64_t turns_ = 0;
   std::function<void(timestamp)> before_time_passes_;

@@ -119,6 +119,8 @@ class backup {
   }
 
   result<void> publish() {
+    made_.region = options_.region;
+    made_.epoch = options_.epoch;
     const auto path = folder_ + "/" + manifest_name;
     BV_TRY(write_file(path + ".part", to_json(made_), options_.task.seam));
     BV_TRY(rename_durably(path + ".part", path));

@@ -165,6 +165,8 @@ std::string to_json(const backup_manifest& of) {
   // Versions that do not know it pass it over, and restore the log.
   if (!of.beside.empty()) put_files(out += ",\n \"beside\":", of.beside);
   if (of.cut) put_cut(out += ",\n \"cut\":", *of.cut);
+  if (!of.region.empty()) put(out += ",\n ", "region", of.region);
+  if (of.epoch != 0) put(out += ",\n ", "epoch", of.epoch);
   out += end_of(out);
   return out;
 }
@@ -204,6 +206,8 @@ result<backup_manifest> parse_manifest(std::string_view text) {
   read_files("files", read.files, is_file_name);
   if (root.look("beside")) read_files("beside", read.beside, is_name_beside);
   if (const auto* cut = root.look("cut")) read.cut = read_cut({*cut, ok}, read.shards);
+  if (root.look("region")) read.region = root.text("region");
+  if (root.look("epoch")) read.epoch = root.number("epoch");
   if (!ok || !created || read.shards.empty() || read.shards.size() > 0xffff)
     return damaged("the manifest lacks a required field");
   return read;

@@ -51,6 +51,8 @@ struct backup_manifest {
   std::vector<backup_file> beside;   ///< what the data folder had beside the log; backups of before have nothing of it
   /// Within `shards`. A single node needs none: its shards share one write-ahead log.
   std::optional<backup_cut> cut;
+  std::string region = {};  ///< of the node; empty without regions
+  std::uint64_t epoch = 0;  ///< of the node, which may not have written a batch in it yet; 0 from older versions
   /// Whether the way it was made rules out effects without causes.
   [[nodiscard]] bool is_consistent_cut() const;
   friend bool operator==(const backup_manifest&, const backup_manifest&) = default;

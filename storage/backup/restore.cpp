@@ -8,6 +8,7 @@
 #include "storage/backup/epoch.hpp"
 #include "storage/backup/files.hpp"
 #include "storage/backup/moments.hpp"
+#include "storage/backup/restore_point.hpp"
 #include "storage/backup/verify.hpp"
 #include "storage/rocks/files/folder_lock.hpp"
 
@@ -203,9 +204,35 @@ result<void> make_consistent(log_db& log, restore_plan& plan, const restore_opti
   return {};
 }
 
+/// Extends a plan that was cut by stamps to the point that the records' wall times give.
+result<void> correct_for_clock(log_db& log, restore_plan& plan, const restore_options& options,
+                               const restore_point_finder& point) {
+  if (const auto stamp = point.later_stamp()) {
+    auto ends = plan.shards;
+    for (std::size_t i = 0; i < ends.size(); ++i) ends[i].last = plan.backup.shards[i].last;
+    BV_TRY(cut_before(log, ends, *stamp + duration{1}));
+    if (point.is_ambiguous()) {
+      const auto text = [&](const auto& shards) {
+        return options.cursor_text ? options.cursor_text(shards) : "CURSOR";
+      };
+      return failure(error_kind::invalid, "restore_point_ambiguous",
+                     "a clock was set back, so the log passes this time twice. If the clock was ahead before that, "
+                     "use --through " +
+                         text(ends) + "; if it was behind afterwards, use --through " + text(plan.shards));
+    }
+    plan.shards = std::move(ends);
+    plan.clock_warning = "a clock was ahead before this point, so some restored events show a later time";
+  }
+  if (point.may_omit())
+    plan.clock_warning =
+        "a clock was wrong, so some events that are left out may have been written before this time. To include "
+        "them, use a later time or --through";
+  return {};
+}
+
 /// Removes what an earlier restore, of whichever backup, left behind.
 result<void> clear(const std::string& folder, const backup_manifest& of) {
-  std::vector<std::string> names{"log"};
+  std::vector<std::string> names{"log", drill_file, primary_region_file};
   for (const auto& file : of.beside) names.push_back(file.name);
   for (const auto& name : names) {
     std::error_code code;
@@ -232,10 +259,12 @@ std::uint64_t restore_plan::events_left_out() const {
 }
 
 result<restore_plan> plan_restore(const std::string& backup, const restore_options& options) {
+  std::optional<restore_point_finder> point;
   if (options.through || options.until) {
     BV_ASSIGN(const auto manifest, read_manifest(backup));
     if (options.through) BV_TRY(check_through(manifest, *options.through));
     if (options.until) BV_TRY(check_until(manifest, *options.until));
+    if (!options.through) point.emplace(*options.until, manifest.created_at);
   }
   cutter cuts(options);
   restore_plan plan;
@@ -243,6 +272,7 @@ result<restore_plan> plan_restore(const std::string& backup, const restore_optio
   bool has_epoch = options.through_epoch == 0;
   BV_ASSIGN(plan.backup, verify_backup(backup, options.task, [&](shard_id shard, const batch_reader& batch) {
               cuts.see(shard, batch);
+              if (point && !batch.is_control()) point->add(shard, batch.written_at(), wall_time_of(batch));
               dropped.see(shard, batch);
               has_epoch = has_epoch || epoch_of(batch.term()) == options.through_epoch;
             }));
@@ -253,6 +283,7 @@ result<restore_plan> plan_restore(const std::string& backup, const restore_optio
   how.shards = static_cast<std::uint16_t>(plan.shards.size());
   how.cipher = options.task.cipher;
   BV_ASSIGN(const auto log, log_db::open_to_read(how));
+  if (point) BV_TRY(correct_for_clock(*log, plan, options, *point));
   BV_TRY(make_consistent(*log, plan, options));
   BV_TRY(dropped.check(plan.shards));
   if (options.until && plan.events() == 0 && plan.events_left_out() > 0)
@@ -279,6 +310,8 @@ result<restore_plan> restore(const std::string& backup, const std::string& data_
   BV_TRY(make_folder(half_done + "/log"));
   BV_TRY(copy_files(backup, plan.backup, half_done, options.task));
   BV_TRY(cut_log(half_done, plan, options));
+  if (options.is_drill && std::ranges::count(plan.backup.beside, std::string(drill_file), &backup_file::name) == 0)
+    BV_TRY(write_file(half_done + "/" + drill_file, drill_file_text, options.task.seam));
   BV_TRY(sync_folder(half_done + "/log"));
   BV_TRY(sync_folder(half_done));
   BV_TRY(rename_durably(half_done, target));

@@ -11,6 +11,12 @@
 
 namespace bv::storage {
 
+/// Marks the data directory of a restore drill, and its backups.
+inline constexpr const char* drill_file = "drill";
+inline constexpr std::string_view drill_file_text = "This data belongs to a restore drill.\n";
+/// In a backup of a primary region, and in a directory restored from it: the region's name.
+inline constexpr const char* primary_region_file = "primary-region";
+
 /// The event of another entity that an event is the effect of.
 struct event_cause {
   shard_id shard;
@@ -34,12 +40,15 @@ struct restore_options {
   /// By shard: no event after this offset comes back.
   std::optional<std::vector<event_offset>> through;
   std::uint64_t through_epoch = 0;  ///< in which those offsets were read; error `bad_cursor` if the backup lacks it
-  /// No batch that was written later comes back.
+  /// No batch that was written later comes back. Error `restore_point_ambiguous`: see restore_point.hpp.
   std::optional<timestamp> until;
   cut_policy policy = cut_policy::check;
   cause_finder cause_of;  ///< may be empty
   timestamp now;          ///< determines the restore epoch
   backup_task task;
+  bool is_drill = false;  ///< adds `drill_file`
+  /// Formats the ends of the shards for messages. May be empty.
+  std::function<std::string(const std::vector<restored_shard>&)> cursor_text = {};
 };
 
 /// How far subscriptions go back where no cursor history says it exactly: more than a subscription usually lags, and
@@ -49,6 +58,7 @@ constexpr duration subscriptions_set_back = std::chrono::minutes{10};
 struct restore_plan {
   backup_manifest backup;
   std::vector<restored_shard> shards;          ///< by number
+  std::string clock_warning = {};              ///< how a wrong clock has affected `until`; usually empty
   [[nodiscard]] std::uint64_t events() const;  ///< that come back
   [[nodiscard]] std::uint64_t events_left_out() const;
 };

@@ -8,6 +8,7 @@
 //   n {table name}                     {table number u32}
 //   d {table number BE32} {key}        {value}
 //   o                                  identity of the log
+//   g                                  {generation u64}, see rocks_store.cpp
 //   c                                  {last table number u32}
 #include "storage/rocks/derived_db.hpp"
 

@@ -2,6 +2,10 @@
 // slowed down, broken off, watched, and hurt in tests.
 #include "storage/rocks/live_files.hpp"
 
+#include <algorithm>
+#include <filesystem>
+#include <limits>
+
 #include "storage/rocks/status.hpp"
 
 namespace bv::storage {
@@ -23,6 +27,16 @@ class kept_files {
   const rocksdb::Status status_;
 };
 
+/// A flush that fails would stop the journal's writes.
+bool has_space_to_flush(rocksdb::DB& db) {
+  std::uint64_t memtable_bytes = 0;
+  db.GetAggregatedIntProperty(rocksdb::DB::Properties::kCurSizeAllMemTables, &memtable_bytes);
+  constexpr std::uint64_t reserve_bytes = std::uint64_t{128} << 20;  // RocksDB preallocates the next files
+  std::error_code code;
+  const auto space = std::filesystem::space(db.GetName(), code);
+  return code || space.available >= memtable_bytes + reserve_bytes;
+}
+
 }  // namespace
 
 result<void> with_live_files(rocksdb::DB& db, const file_cipher* cipher,
@@ -30,7 +44,11 @@ result<void> with_live_files(rocksdb::DB& db, const file_cipher* cipher,
   const kept_files kept(db);
   BV_TRY(checked(kept.status(), "can't keep the journal's files"));
   std::vector<rocksdb::LiveFileStorageInfo> found;
-  BV_TRY(checked(db.GetLiveFilesStorageInfo({}, &found), "can't list the journal's files"));
+  if (!has_space_to_flush(db) || !db.GetLiveFilesStorageInfo({}, &found).ok()) {
+    rocksdb::LiveFilesStorageInfoOptions without_flush;
+    without_flush.wal_size_for_flush = std::numeric_limits<std::uint64_t>::max();
+    BV_TRY(checked(db.GetLiveFilesStorageInfo(without_flush, &found), "can't list the journal's files"));
+  }
   std::vector<live_file> files;
   for (auto& one : found) {
     live_file file{one.relative_filename, one.directory + "/" + one.relative_filename, one.size,
@@ -42,6 +60,9 @@ result<void> with_live_files(rocksdb::DB& db, const file_cipher* cipher,
         BV_ASSIGN(file.contents, cipher->seal(file.contents));
       }
     }
+    // A failed write was truncated without RocksDB's knowledge.
+    if (std::error_code code; one.file_type == rocksdb::kWalFile)
+      file.size = std::min<std::uint64_t>(file.size, std::filesystem::file_size(file.path, code));
     files.push_back(std::move(file));
   }
   return take(files);

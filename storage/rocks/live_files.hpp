@@ -24,7 +24,8 @@ struct live_file {
 /// Calls `take` with the files that together hold the state of one moment, everything that was written before
 /// the call included. Until it returns none of them is removed; writers go on, also those of this database.
 /// What lies in memtables is written out first, in the background, so that little is left in the write-ahead
-/// log. `cipher`: the database's own, or null. Errors: `disk_failed`, `disk_full`; and whatever `take` returns.
+/// log. If the disk is nearly full or has failed, nothing is written.
+/// `cipher`: the database's own, or null. Errors: `disk_failed`, `disk_full`; and whatever `take` returns.
 result<void> with_live_files(rocksdb::DB& db, const file_cipher* cipher,
                              const std::function<result<void>(const std::vector<live_file>&)>& take);
 

@@ -58,7 +58,6 @@ log_db::log_db(const store_options& options, std::string folder)
     : folder_(std::move(folder)),
       access_{options.seam, options.cipher},
       on_background_(options.on_background),
-      env_(make_journal_env(access_)),
       bounds_(options.shards) {}
 
 log_db::~log_db() {
@@ -66,14 +65,17 @@ log_db::~log_db() {
     if (family) db_->DestroyColumnFamilyHandle(family).PermitUncheckedError();
 }
 
-result<std::unique_ptr<log_db>> log_db::open(const store_options& options) {
+result<std::unique_ptr<log_db>> log_db::open(const store_options& options, const inventory* required) {
   std::unique_ptr<log_db> opened(new log_db(options, options.folder + "/log"));
   BV_TRY(make_data_folder(opened->folder_, options.seam));
   BV_TRY(check_at_rest(opened->folder_, options.cipher.get()));
-  BV_TRY(repair_wal(opened->folder_, opened->access_, options.on_note));
+  BV_TRY(repair_wal(opened->folder_, opened->access_, options.on_note, required ? required->files : file_sizes{}));
+  opened->tracker_ = std::make_unique<file_tracker>(options.folder, opened->access_);
   BV_TRY(opened->open_database(access::full));
+  if (required) BV_TRY(opened->tracker_->start(required->derived_generation));
+  BV_TRY(opened->check_blob_files());
   BV_TRY(opened->check_settings(options.shards, access::full));
-  for (std::uint16_t i = 0; i < options.shards; ++i) {
+  for (std::uint16_t i = 0; i < opened->shards(); ++i) {
     auto loaded = opened->load_bounds(shard_id{i});
     if (loaded) continue;
     if (!options.opens_corrupt || loaded.error().code != "journal_corrupt") return failure(loaded.error());
@@ -95,6 +97,7 @@ result<std::unique_ptr<log_db>> log_db::open_in_use(const store_options& options
   std::unique_ptr<log_db> opened(new log_db(options, options.folder + "/log"));
   BV_TRY(check_folder_key(opened->folder_, options.cipher.get()));
   BV_TRY(opened->open_database(access::read));
+  BV_TRY(opened->check_blob_files());
   BV_TRY(opened->check_settings(options.shards, access::read));
   for (std::uint16_t i = 0; i < options.shards; ++i) BV_TRY(opened->load_bounds(shard_id{i}));
   return opened;
@@ -105,11 +108,15 @@ result<void> log_db::open_database(access wanted) {
       {rocksdb::kDefaultColumnFamilyName, batch_family_options()}, {"meta", meta_family_options()}};
   std::vector<rocksdb::ColumnFamilyHandle*> handles;
   rocksdb::DB* db = nullptr;
+  const auto files = make_journal_files(access_);
+  env_ = rocksdb::NewCompositeEnv(tracker_ ? tracker_->wrap(files) : files);
   auto options = log_database_options(env_.get(), wanted == access::read);
   watch_background(options, "log", on_background_);
   const auto status = wanted == access::read ? rocksdb::DB::OpenForReadOnly(options, folder_, families, &handles, &db)
                                              : rocksdb::DB::Open(options, folder_, families, &handles, &db);
   if (status.IsCorruption()) return failure(to_error(status, "can't open the journal in " + folder_));
+  if (status.IsPathNotFound())
+    return failure(error_kind::internal, "journal_corrupt", "can't open the journal: " + status.ToString(), folder_);
   if (!status.ok())
     return failure(error_kind::unavailable, status.IsNoSpace() ? "disk_full" : "data_dir_unusable",
                    "can't open the journal: " + status.ToString(), folder_);
@@ -122,6 +129,8 @@ result<void> log_db::open_database(access wanted) {
 result<void> log_db::check_settings(std::uint16_t shards, access wanted) {
   std::string value;
   const auto status = db_->Get(plain_reads, meta_, "f", &value);
+  if (status.IsNotFound() && shards == 0)
+    return failure(error_kind::internal, "journal_corrupt", "nothing remains of the event log", folder_);
   if (status.IsNotFound() && wanted == access::full) {
     bytes settings;
     put_fixed(settings, shards);
@@ -131,7 +140,8 @@ result<void> log_db::check_settings(std::uint16_t shards, access wanted) {
   }
   BV_TRY(checked(status, "can't read the journal's settings"));
   const auto found = decoder(value).fixed<std::uint16_t>();
-  if (found != shards)
+  if (shards == 0) bounds_.resize(found);
+  if (found != bounds_.size())
     return failure(error_kind::invalid, "shards_changed",
                    "the data directory was created with " + std::to_string(found) +
                        " shards and can't be opened with " + std::to_string(shards),
@@ -310,6 +320,14 @@ result<hard_state> log_db::read_hard_state(shard_id shard) {
   state.term = term_number{in.fixed<std::uint64_t>()};
   state.vote = in.fixed<std::uint64_t>();
   return state;
+}
+
+result<bool> log_db::has_votes() {
+  for (shard_id shard{0}; shard.value < shards(); shard = shard.next()) {
+    BV_ASSIGN(const auto state, read_hard_state(shard));
+    if (state.vote != 0) return true;
+  }
+  return false;
 }
 
 result<event_offset> log_db::read_cursor(std::string_view subscription, shard_id shard) {

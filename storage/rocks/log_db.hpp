@@ -13,6 +13,7 @@
 #include "storage/batch.hpp"
 #include "storage/journal.hpp"
 #include "storage/rocks/files/file_system.hpp"
+#include "storage/rocks/files/file_tracker.hpp"
 #include "storage/rocks/live_files.hpp"
 #include "storage/store.hpp"
 #include "storage/stored_cursor.hpp"
@@ -23,8 +24,9 @@ namespace bv::storage {
 /// any may read. Who writes when is rocks_journal's concern.
 class log_db {
  public:
-  /// `options.folder` is the node's; the database lies in `log/` inside.
-  static result<std::unique_ptr<log_db>> open(const store_options& options);
+  /// `options.folder` is the node's; the database lies in `log/` inside. With `options.shards` 0, the log must exist
+  /// and keeps its number of shards. With `required`, which check_directory() has found, it maintains the inventory.
+  static result<std::unique_ptr<log_db>> open(const store_options& options, const inventory* required = nullptr);
   /// For reads only: changes nothing in the folder, so it does not repair a torn tail either.
   static result<std::unique_ptr<log_db>> open_to_read(const store_options& options);
   /// The same while a node may be writing. Unlike open_to_read(), it does not empty blank encrypted files.
@@ -46,6 +48,10 @@ class log_db {
   result<batch_reader> batch_at(shard_id shard, log_index index, bytes& data);
   /// A name that no other log has.
   result<std::string> identity();
+  /// Only a cluster member votes, and a restore clears the votes.
+  result<bool> has_votes();
+  /// Not for a log that is opened for reads only.
+  [[nodiscard]] file_tracker& tracker() { return *tracker_; }
 
   // One commit: begin(), any of the others, write(). Readers see batches up to what set_bounds() says.
   void begin();
@@ -77,6 +83,7 @@ class log_db {
   log_db(const store_options& options, std::string folder);
   enum class access { read, full };
   result<void> open_database(access wanted);
+  result<void> check_blob_files() const;
   result<void> check_settings(std::uint16_t shards, access wanted);
   result<void> load_bounds(shard_id shard);
   result<void> load_unsound_bounds(shard_id shard, const error& why);
@@ -97,6 +104,7 @@ class log_db {
   const std::string folder_;
   const file_access access_;
   const background_handler on_background_;
+  std::unique_ptr<file_tracker> tracker_;
   std::unique_ptr<rocksdb::Env> env_;
   std::unique_ptr<rocksdb::DB> db_;
   rocksdb::ColumnFamilyHandle* batches_ = nullptr;

@@ -12,6 +12,24 @@ constexpr std::size_t least_step_bytes = 64;
 
 }  // namespace
 
+/// RocksDB checks its table files when it opens, but a blob file only when a batch in it is read.
+result<void> log_db::check_blob_files() const {
+  const auto live_paths = [this] {
+    rocksdb::ColumnFamilyMetaData family;
+    db_->GetColumnFamilyMetaData(batches_, &family);
+    std::vector<std::string> paths;
+    for (const auto& file : family.blob_files)
+      paths.push_back(folder_ + "/" + file.blob_file_name.substr(file.blob_file_name.rfind('/') + 1));
+    return paths;
+  };
+  for (const auto& path : live_paths())
+    // A compaction may have deleted it meanwhile.
+    if (auto present = check_log_file(path, 1, access_.cipher.get());
+        !present && std::ranges::count(live_paths(), path) > 0)
+      return present;
+  return {};
+}
+
 result<void> log_db::load_unsound_bounds(shard_id shard, const error& why) {
   log_bounds found;
   BV_ASSIGN(found.first, first_kept(shard));

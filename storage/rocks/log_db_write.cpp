@@ -81,6 +81,7 @@ result<void> log_db::write(bool sync) {
   const auto status = db_->Write(options, &pending_);
   if (status.ok() || mutated("write-error-ignored")) {
     if (sync) synced_ = db_->GetLatestSequenceNumber();
+    if (status.ok()) tracker_->on_commit(options.sync);
     return {};
   }
   auto why = to_error(status, "can't write the journal");
@@ -91,7 +92,9 @@ result<void> log_db::write(bool sync) {
 
 result<void> log_db::sync() {
   const auto written = db_->GetLatestSequenceNumber();
+  const auto committed = tracker_->committed();
   BV_TRY(sync_wal(folder_, access_.seam));
+  tracker_->require(committed);
   auto known = synced_.load();
   while (known < written && !synced_.compare_exchange_weak(known, written)) {
   }
@@ -104,7 +107,11 @@ result<void> log_db::flush() {
 }
 
 result<void> log_db::with_files(const std::function<result<void>(const std::vector<live_file>&)>& take) {
-  return with_live_files(*db_, access_.cipher.get(), take);
+  return with_live_files(*db_, access_.cipher.get(), [&](const std::vector<live_file>& files) -> result<void> {
+    // RocksDB lists the write-ahead logs that it finds, so a deleted one would leave a gap.
+    if (const auto lost = tracker_->find_lost(); !lost.empty()) return failure(lost.front().problem);
+    return take(files);
+  });
 }
 
 /// Only keys are merged: a file of batches goes once none of them is the newest in its place.

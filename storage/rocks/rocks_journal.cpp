@@ -1,6 +1,8 @@
 // What callers ask of the journal. Its own threads: rocks_journal_writer.cpp.
 #include "storage/rocks/rocks_journal.hpp"
 
+#include <chrono>
+
 #include "base/assert.hpp"
 #include "base/threads/inline_turns.hpp"
 #include "base/threads/nonblocking.hpp"
@@ -227,11 +229,45 @@ void rocks_journal::fail(const error& why) {
     failed_ = why;
     writer_waits_ = false;
   }
-  if (on_note_) on_note_("journal: rejecting all writes until the next restart: " + describe(why));
+  if (on_note_) on_note_("journal: rejecting all writes until the storage is reopened: " + describe(why));
   wake_writer_.notify_one();
 }
 
 result<void> rocks_journal::sync() { return durable_ == durability::fsync ? result<void>{} : db_->sync(); }
+
+result<void> rocks_journal::check_files() {
+  const auto lost = db_->tracker().find_lost();
+  if (lost.empty()) return {};
+  for (const auto& file : lost)
+    if (!is_wal_name(file.name)) return failure(file.problem);
+  // A flush starts a new write-ahead log only after a write. The second flush saves what was written during the first.
+  if (!change([](log_db& db) { db.erase_cursor("", shard_id{0}); }) || !db_->flush() || !db_->flush())
+    return failure(lost.front().problem);
+  for (const auto& file : lost) {
+    db_->tracker().release(file.name);
+    if (on_note_)
+      on_note_("journal: " + file.problem.context +
+               " was deleted or emptied, and its events were saved from memory. These files are not diagnostic logs: "
+               "exclude the data directory from log rotation and cleanup");
+  }
+  return {};
+}
+
+void rocks_journal::watch_files(std::function<error(error)> on_lost) {
+  static constexpr std::chrono::seconds interval{1};
+  BV_ASSERT(!watcher_.joinable(), "a journal's files are watched twice");
+  watcher_ = std::thread([this, on_lost = std::move(on_lost)] {
+    std::unique_lock lock(mutex_);
+    while (!wake_watcher_.wait_for(lock, interval, [this] { return closing_; })) {
+      lock.unlock();
+      const auto intact = check_files();
+      lock.lock();
+      if (intact || closing_) continue;
+      lock.unlock();
+      return fail(on_lost(intact.error()));
+    }
+  });
+}
 
 void rocks_journal::close() {
   {
@@ -241,7 +277,9 @@ void rocks_journal::close() {
   }
   wake_writer_.notify_one();
   wake_syncer_.notify_one();
+  wake_watcher_.notify_one();
   writer_.join();
+  if (watcher_.joinable()) watcher_.join();
   if (syncer_.joinable()) syncer_.join();
   {
     const std::lock_guard lock(mutex_);

@@ -48,6 +48,11 @@ class rocks_journal final : public journal {
 
   /// Refuses all further writes; what is queued fails with `why`. For failures of the node's other files.
   void fail(const error& why);
+  /// Looks for files that another program has deleted or emptied. The content of a write-ahead log is still in memory,
+  /// and is flushed. Error `journal_corrupt` for any other file. Blocks on the disk.
+  result<void> check_files();
+  /// Calls check_files() every second. After an error, the journal fails with what `on_lost` returns.
+  void watch_files(std::function<error(error)> on_lost);
   /// Makes what is written durable; only needed with durability "os".
   result<void> sync();
   /// What lies below, for backups: reads and with_files() only.
@@ -94,7 +99,7 @@ class rocks_journal final : public journal {
   const std::function<void(const std::string&)> on_note_;
 
   mutable std::mutex mutex_;
-  std::condition_variable wake_writer_, wake_syncer_;
+  std::condition_variable wake_writer_, wake_syncer_, wake_watcher_;
   std::deque<queued_batch> batches_;
   std::size_t queued_bytes_ = 0;
   std::vector<queued_change> changes_;
@@ -113,7 +118,7 @@ class rocks_journal final : public journal {
   duration usual_write_{};          ///< the writer's own: a moving average
   commit_stats stats_;              ///< the writer's own
   std::vector<log_index> outcome_;  ///< the writer's own: by shard, what a commit's listener is told
-  std::thread writer_, syncer_;
+  std::thread writer_, syncer_, watcher_;
 };
 
 }  // namespace bv::storage

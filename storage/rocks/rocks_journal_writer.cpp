@@ -116,7 +116,7 @@ void rocks_journal::commit(work& todo) {
       const std::lock_guard lock(mutex_);
       if (!failed_) failed_ = todo.failed;
     }
-    if (on_note_) on_note_("journal: rejecting all writes until the next restart: " + describe(*todo.failed));
+    if (on_note_) on_note_("journal: rejecting all writes until the storage is reopened: " + describe(*todo.failed));
     report(todo, todo.failed);
     return;
   }

@@ -1,13 +1,17 @@
-// Opening order: the folder's lock, the log with its checks, then what is derived, brought up to the log's end.
+// Opening order: the lock, the directory's identity and files, the log, then the derived data.
+#include <algorithm>
 #include <filesystem>
 
+#include "storage/coding.hpp"
 #include "storage/replay.hpp"
 #include "storage/rocks/derived_db.hpp"
+#include "storage/rocks/files/directory_check.hpp"
 #include "storage/rocks/files/folder_lock.hpp"
 #include "storage/rocks/log_db.hpp"
 #include "storage/rocks/rocks_derived.hpp"
 #include "storage/rocks/rocks_journal.hpp"
 #include "storage/rocks/rocks_tables.hpp"
+#include "storage/rocks/status.hpp"
 #include "storage/store.hpp"
 
 namespace bv::storage {
@@ -25,9 +29,43 @@ void note(const store_options& options, const std::string& line) {
   if (options.on_note) options.on_note(line);
 }
 
+/// How often the database was opened, counted across rebuilds.
+result<std::uint64_t> read_generation(derived_db& derived) {
+  std::string value;
+  const auto status = derived.db().Get({}, "g", &value);
+  if (status.IsNotFound()) return std::uint64_t{0};
+  BV_TRY(checked(status, "can't read the derived store"));
+  return decoder(value).fixed<std::uint64_t>();
+}
+
+result<void> write_generation(derived_db& derived, std::uint64_t generation) {
+  bytes value;
+  put_fixed(value, generation);
+  rocksdb::WriteOptions durably;
+  durably.sync = true;
+  return checked(derived.db().Put(durably, "g", value), "can't write the derived store");
+}
+
+std::string temporary_derived_folder(const store_options& options) { return options.folder + "/derived.tmp"; }
+
+result<std::shared_ptr<derived_db>> open_temporary_derived(const store_options& options) {
+  const auto folder = temporary_derived_folder(options);
+  BV_ASSIGN(auto db, derived_db::open(folder, options));
+  return std::shared_ptr<derived_db>(db.release(), [folder](derived_db* closing) {
+    delete closing;
+    std::error_code ignored;
+    std::filesystem::remove_all(folder, ignored);
+  });
+}
+
 /// Opens the derived database if it belongs to this log and is not ahead of it; else starts a new one.
-result<std::shared_ptr<derived_db>> open_derived(const store_options& options, journal& log,
-                                                 const std::string& log_identity) {
+result<std::shared_ptr<derived_db>> open_derived(const store_options& options, log_db& log,
+                                                 std::uint64_t generation_min) {
+  std::error_code ignored;
+  std::filesystem::remove_all(temporary_derived_folder(options), ignored);
+  if (options.only_reads && (may_exist(options.folder + "/cluster.json") || may_exist(options.folder + "/region")))
+    return open_temporary_derived(options);
+  BV_ASSIGN(const auto log_identity, log.identity());
   const auto folder = derived_folder(options);
   BV_ASSIGN(std::shared_ptr<derived_db> db, derived_db::open(folder, options));
   BV_ASSIGN(const auto origin, db->origin());
@@ -41,12 +79,13 @@ result<std::shared_ptr<derived_db>> open_derived(const store_options& options, j
     if (options.durable == durability::fsync)
       return failure(error_kind::internal, "journal_corrupt",
                      "the log ends at batch " + std::to_string(last.value) + ", but batch " +
-                         std::to_string(mark.value) +
-                         " was committed: acknowledged batches are missing; restore log/ from a backup, or remove "
-                         "derived/ to accept the loss",
+                         std::to_string(mark.value) + " was committed: acknowledged batches are missing",
                      "shard " + std::to_string(i));
     reason = "it is ahead of the log, whose end was lost";
   }
+  // A replay cannot update an old copy, because retention and erasure may have rewritten the log since.
+  BV_ASSIGN(const auto generation, read_generation(*db));
+  if (reason.empty() && !origin.empty() && generation < generation_min) reason = "it is an old copy";
   if (reason.empty()) reason = options.rebuild_reason;
   if (!reason.empty()) {
     note(options, "derived: " + folder + " is removed: " + reason);
@@ -58,6 +97,9 @@ result<std::shared_ptr<derived_db>> open_derived(const store_options& options, j
     BV_ASSIGN(db, derived_db::open(folder, options));
   }
   if (origin != log_identity || !reason.empty()) BV_TRY(db->set_origin(log_identity));
+  const auto next_generation = std::max(generation, generation_min) + 1;
+  BV_TRY(write_generation(*db, next_generation));
+  log.tracker().set_derived_generation(next_generation);
   return db;
 }
 
@@ -89,21 +131,38 @@ result<void> catch_up(const store_options& options, journal& log, rocks_derived&
   return {};
 }
 
-}  // namespace
-
-result<store> open_rocks_store(const store_options& options) {
-  BV_ASSIGN(auto lock, folder_lock::take(options.folder));
-  BV_ASSIGN(auto log, log_db::open(options));
-  BV_ASSIGN(const auto identity, log->identity());
+result<store> open_checked_store(const store_options& options, folder_lock lock, directory_survey survey) {
+  BV_ASSIGN(auto log, log_db::open(options, &survey.required));
+  if (options.opener && !survey.facts.member) {  // earlier releases did not mark a member's log
+    BV_ASSIGN(survey.facts.log_is_replicated, log->has_votes());
+    BV_TRY(check_opening(survey.facts, *options.opener));
+  }
   auto opened_log =
       std::make_unique<rocks_journal>(std::move(log), std::make_shared<folder_lock>(std::move(lock)), options);
   auto& journal = *opened_log;
-  BV_ASSIGN(auto db, open_derived(options, journal, identity));
+  BV_ASSIGN(auto db, open_derived(options, journal.database(), survey.required.derived_generation));
   auto derived = std::make_unique<rocks_derived>(db, options.shards, [&journal] { return journal.written_bytes(); });
   db->set_hooks({[&journal] { return journal.sync(); }, [&journal](const error& why) { journal.fail(why); }});
   if (options.catches_up) BV_TRY(catch_up(options, journal, *derived));
   auto tables = make_rocks_tables(db);
+  if (options.on_files_lost)
+    journal.watch_files([report = options.on_files_lost](error problem) {
+      problem.kind = error_kind::unavailable;
+      problem.message += ". Replace this node if it has peers, or else restore a backup";
+      report(problem);
+      return problem;
+    });
   return store(std::move(opened_log), std::move(derived), std::move(tables));
+}
+
+}  // namespace
+
+result<store> open_rocks_store(const store_options& options) {
+  BV_ASSIGN(auto lock, folder_lock::take(options.folder));
+  BV_ASSIGN(const auto survey, check_directory(options));
+  auto opened = open_checked_store(options, std::move(lock), survey);
+  if (!opened) return failure(with_loss_remedy(opened.error(), survey.facts));
+  return opened;
 }
 
 }  // namespace bv::storage

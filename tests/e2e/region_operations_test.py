@@ -82,7 +82,7 @@ class region_operations_test(unittest.TestCase):
         self.add_mug(east)
         self.wait_for_mugs(all_but_last(west), 2)
         east.nodes[-1].kill()
-        eventually("the link is down", lambda: len(status_of(west.first)["nodes"]) == 4)
+        eventually("the link is down", lambda: sum(not node["missing"] for node in status_of(west.first)["nodes"]) == 4)
         self.check_rejected(west.first, "region_node_down", "switch")
 
         west.operate("promote", "--force")

@@ -62,6 +62,22 @@ class s3_backup_test(S3Cases, unittest.TestCase):
         self.assertIn("backup_damaged", self.admin("restore", "--from", backup["folder"], "--data-dir", self.folder / "restored", code=1))
         self.assertEqual(list(self.folder.glob("restored*")), [])
 
+    @long_only
+    def test_the_doctor_counts_only_complete_uploads_and_finds_them_after_a_restart(self):
+        node = self.node().start()
+
+        def doctor():
+            return subprocess.run([binary(), "admin", "doctor", "--data-dir", node.folder / "data"], capture_output=True, text=True).stdout
+
+        self.storage.intercept = lambda method, key: rejection(403, "AccessDenied") if method == "PUT" else None
+        self.upload(node, code=1)
+        self.assertRegex(doctor(), r"(?s)backup_failing.*no_recent_backup")
+        self.storage.intercept = lambda method, key: None
+        self.upload(node)
+        node.kill()
+        node.start()
+        eventually("the backup is known", lambda: "  backup: the newest backup is from" in doctor())
+
     def test_an_interrupted_upload_is_never_complete_and_is_repeated(self):
         node = self.node(BV_BACKUP_SCHEDULE=YEARLY)
         for interrupt in (node.stop, node.kill):  # stop() would time out if the node waited for the response

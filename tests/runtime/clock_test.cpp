@@ -1,3 +1,4 @@
+// covers: runtime/time/system_clock.cpp
 #include "runtime/clock.hpp"
 
 #include <doctest/doctest.h>

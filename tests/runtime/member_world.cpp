@@ -66,8 +66,7 @@ seat::seat(member_world& world, runtime::node_id who)
               .name = "n" + std::to_string(who.value),
               .address = {},
               .feature_level = runtime::own_feature_level()},
-             membership_, *wire_, clock_, notes_),
-      place_{who, links_, world.group, permits_, stamps_} {}
+             membership_, *wire_, clock_, notes_) {}
 
 seat::~seat() = default;
 
@@ -84,7 +83,9 @@ void seat::start() {
   took_effect.clear();
   led.clear();
   started.reset();
-  member_ = std::make_unique<runtime::shard_member>(only_shard, seed, place_,
+  integrity.emplace(*store.log, 1);
+  const runtime::cluster_place place{id, links_, world_.group, permits_, stamps_, *integrity, fetcher_};
+  member_ = std::make_unique<runtime::shard_member>(only_shard, seed, place,
                                                     runtime::shard_member::environment{.store = store,
                                                                                        .host = *this,
                                                                                        .time = clock_,

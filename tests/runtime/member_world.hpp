@@ -51,6 +51,7 @@ class seat final : public runtime::shard_host,
   const runtime::node_id id;
   storage::memory_disk disk{1, storage::completion::by_hand};
   storage::store store;
+  std::optional<runtime::log_integrity> integrity;
   runtime::shard_metrics measured;
   runtime::shard_standing standing;
   std::optional<result<void>> started;
@@ -97,7 +98,7 @@ class seat final : public runtime::shard_host,
   runtime::shard_links links_;
   runtime::transfer_permits permits_;
   runtime::stamp_tracker stamps_{1, true};
-  const runtime::cluster_place place_;
+  runtime::batch_fetcher fetcher_{0};
   std::unique_ptr<runtime::shard_member> member_;
   std::unique_ptr<runtime::shard> shard_;
 };

@@ -10,6 +10,7 @@ unit_tests += {'runtime': {'program': 'runtime', 'suite': 'runtime', 'timeout': 
     'log/followers_test.cpp', 'log/log_cursor_test.cpp', 'log/log_thread_test.cpp', 'log/recent_batches_test.cpp',
     'log/retention_test.cpp', 'cluster/features_test.cpp', 'cluster/bootstrap_test.cpp', 'cluster/members_test.cpp',
     'cluster/placement_test.cpp', 'cluster/membership_test.cpp', 'cluster/replica_reconciler_test.cpp', 'cluster/standstill_test.cpp',
+    'time/clock_supervisor_test.cpp',
     'cluster/ephemeral_channel_test.cpp', 'shards/committed_reads_test.cpp', 'shards/companion_host_test.cpp',
     'shards/shard_remote_test.cpp', 'shards/shard_repeats_test.cpp', 'shards/shard_test.cpp', 'shards/shard_memory_test.cpp',
     'shards/shard_time_test.cpp', 'shards/shard_values_test.cpp', 'shards/shard_waits_test.cpp', 'shards/wake_schedule_test.cpp',
@@ -29,5 +30,9 @@ unit_tests += {'read models': {'program': 'runtime', 'suite': 'runtime', 'timeou
 
 unit_tests += {'regions': {'program': 'runtime', 'suite': 'runtime', 'timeout': 120,
   'sources': files('region/merge/backlog_test.cpp', 'region/merge/merger_test.cpp', 'region/prepare_test.cpp',
-    'region/control/rules_test.cpp', 'region/link/peers_test.cpp', 'region/follow/log_exchange_test.cpp',
+    'region/control/rules_test.cpp', 'region/link/peers_test.cpp', 'region/link/process_gate_test.cpp',
+    'region/follow/log_exchange_test.cpp',
     'region/follow/source_choice_test.cpp', 'mirror/log_mirror_test.cpp', 'mirror/log_roles_test.cpp')}}
+
+unit_tests += {'integrity': {'program': 'runtime', 'suite': 'runtime', 'timeout': 120,
+  'sources': files('integrity/log_check_test.cpp', 'integrity/replica_verifier_test.cpp')}}

@@ -199,8 +199,9 @@ TEST_CASE(
   n.check_log(6);
   n.now = {};
   n.cipher = two.made;
-  n.disk.stop();
-  CHECK_FALSE(n.open());
+  const auto opened = n.open();
+  REQUIRE_FALSE(opened);
+  CHECK(opened.error().code == "encryption_key_unknown");
 }
 
 TEST_CASE(
@@ -211,6 +212,7 @@ TEST_CASE(
   n.must_open();
   n.fill(1, 6);
   n.kill();
+  n.forget_inventory();
   const auto wal = fs::path(files(n.log(), ".log").back()).filename();
   const auto size = fs::file_size(fs::path(n.log()) / wal);
   std::uint64_t before = 0;

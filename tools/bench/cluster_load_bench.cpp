@@ -17,8 +17,11 @@ struct cluster_load {
 
 /// Loads `count` nodes, and checks that there is an event for each answer.
 result<cluster_load> load(const bench_options& options, std::size_t count, std::uint32_t in_flight) {
-  BV_ASSIGN(const auto world,
-            bench_nodes::start(options.folder + "/" + std::to_string(count) + "-nodes", count, cluster_shards));
+  // The requests have no idempotency key, so an election on a busy machine would fail the run.
+  processes::variable_list settings;
+  if (count > 1) settings = {{"BV_CLUSTER_ELECTION_TIMEOUT_MS", "1500"}};
+  BV_ASSIGN(const auto world, bench_nodes::start(options.folder + "/" + std::to_string(count) + "-nodes", count,
+                                                 cluster_shards, settings));
   const auto next = [&](std::uint32_t connection, std::uint64_t number) {
     return cart_request(world->skus(), connection, number);
   };
@@ -29,8 +32,8 @@ result<cluster_load> load(const bench_options& options, std::size_t count, std::
   BV_ASSIGN(auto outcome, run_http_load(world->ports(), in_flight, options.seconds, next));
   BV_ASSIGN(const auto after, world->costs());
   BV_ASSIGN(const auto events_after, world->events_at_rest());
-  if (outcome.failed + warm.failed > 0)
-    return check_failed(std::to_string(outcome.failed + warm.failed) + " requests did not return 2xx");
+  BV_TRY(check_responses(warm));
+  BV_TRY(check_responses(outcome));
   if (events_after - events_before != outcome.accepted)
     return check_failed(std::to_string(outcome.accepted) + " requests were answered and " +
                         std::to_string(events_after - events_before) + " events are in the log");

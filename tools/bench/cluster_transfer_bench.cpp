@@ -1,6 +1,7 @@
 // What people notice while a node that has lost its folder is given everything
 // anew: p99 of three nodes' answers without, and while a leader feeds a gibibyte to
 // the third. It serves nobody meanwhile; the load goes to the other two both times.
+// A busy machine causes elections, so each request has an idempotency key and is retried.
 #include <filesystem>
 #include <future>
 
@@ -38,9 +39,10 @@ result<void> fill(bench_nodes& world, double bytes_wanted) {
   const std::string description(description_size, 'd');
   const auto product = [&](std::uint32_t connection, std::uint64_t count) {
     const auto sku = "FILL-" + std::to_string(connection) + "-" + std::to_string(count);
-    return http_request("POST /api/catalog/products", "keeper",
-                        R"({"sku":")" + sku + R"(","name":"Filling","category":"filling","description":")" +
-                            description + R"(","price":{"minor":1250,"currency":"USD"},"initialStock":1})");
+    auto request = http_request("POST /api/catalog/products", "keeper",
+                                R"({"sku":")" + sku + R"(","name":"Filling","category":"filling","description":")" +
+                                    description + R"(","price":{"minor":1250,"currency":"USD"},"initialStock":1})");
+    return with_idempotency_key(std::move(request), sku);
   };
   std::uint64_t sent = 0;
   const auto until = wall_seconds() + fill_seconds_max;
@@ -49,9 +51,10 @@ result<void> fill(bench_nodes& world, double bytes_wanted) {
       return failure(error_kind::timeout, "not_filled", "the log did not grow to its size in time");
     const auto first = sent;
     BV_ASSIGN(const auto done,
-              run_http_load(world.ports(), filling_connections, fill_slice_seconds,
-                            [&](auto connection, auto count) { return product(connection, first + count); }));
-    if (done.failed > 0) return check_failed(std::to_string(done.failed) + " products were rejected");
+              run_http_load(
+                  world.ports(), filling_connections, fill_slice_seconds,
+                  [&](auto connection, auto count) { return product(connection, first + count); }, retrying_http()));
+    BV_TRY(check_responses(done));
     sent += done.accepted;
   }
   return {};
@@ -67,15 +70,18 @@ result<void> operate(bench_nodes& world, std::vector<std::string> words) {
 struct measured {
   std::vector<float> latencies_ms;
   double seconds = 0;
+  std::uint64_t retries = 0;
 };
 
 result<void> add_load(bench_nodes& world, const std::vector<std::uint16_t>& ports, double seconds, std::uint64_t& count,
                       measured& to) {
-  BV_ASSIGN(auto seen, run_http_load(ports, measured_connections, seconds, [&](auto connection, auto number) {
-              return cart_request(world.skus(), connection, count + number);
-            }));
+  const auto next = [&](std::uint32_t connection, std::uint64_t number) {
+    return with_idempotency_key(cart_request(world.skus(), connection, count + number), std::to_string(count + number));
+  };
+  BV_ASSIGN(auto seen, run_http_load(ports, measured_connections, seconds, next, retrying_http()));
   count += seen.accepted;
-  if (seen.failed > 0) return check_failed(std::to_string(seen.failed) + " requests did not return 2xx");
+  BV_TRY(check_responses(seen));
+  to.retries += seen.retries;
   to.latencies_ms.insert(to.latencies_ms.end(), seen.latencies_ms.begin(), seen.latencies_ms.end());
   to.seconds += seen.seconds;
   return {};
@@ -136,7 +142,8 @@ result<bench_result> run_cluster_transfer(const bench_options& options) {
   said.checks = {std::to_string(static_cast<std::uint64_t>(moved_bytes / 1e6)) + " MB of log came back within " +
                      std::to_string(static_cast<std::uint64_t>(transfer_took + 0.5)) +
                      " s, and all nodes have the same events",
-                 "every request returned 2xx"};
+                 "every request returned 2xx; the latencies include " +
+                     std::to_string(normal.retries + during.retries) + " retries"};
   BV_TRY(world->stop());
   return said;
 }

@@ -2,6 +2,7 @@
 cli_sources = []
 
 subdir('admin')
+subdir('maintenance')
 subdir('region')
 subdir('sim')
 subdir('client')

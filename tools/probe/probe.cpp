@@ -101,7 +101,8 @@ probe_time probe_now(clockid_t clock) {
 }
 
 bool probe_changes(clockid_t clock) {
-  return probe_shared != &probe_private_state && (clock == CLOCK_MONOTONIC || clock == CLOCK_REALTIME);
+  return probe_shared != &probe_private_state &&
+         (clock == CLOCK_MONOTONIC || clock == CLOCK_REALTIME || clock == CLOCK_BOOTTIME);
 }
 
 }  // namespace

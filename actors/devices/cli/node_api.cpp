@@ -23,6 +23,8 @@ error error_of(const http_client::answer& response, const http_client::request& 
   auto message = access::text_in(problem, "detail");
   if (response.status == 401 || response.status == 403)
     message += "; pass an admin's API key with --token: bv access key simulator --role admin";
+  if (const auto code = access::text_in(problem, "code"); code == "no_such_route" || code == "unknown_event_type")
+    message += "; this command needs the application devices in the node's [node] apps";
   return {response.status == 404 ? error_kind::not_found : error_kind::conflict, access::text_in(problem, "code"),
           message, where};
 }

@@ -103,6 +103,8 @@ class probe_run {
     auto cause = error_in_problem(*object, context);
     if (response.status == 401 || response.status == 403)
       cause.message += "; pass a key from: bv access key " + options_.user + " --role customer";
+    if (cause.code == "no_such_route")
+      cause.message += "; this command needs the application shop in the node's [node] apps";
     return failure(std::move(cause));
   }
 

@@ -56,7 +56,9 @@ json::object summary_of(const payments::books& of, const std::vector<std::string
 void print(const payments::books& of, const std::vector<std::string>& wrong, const client_manner& how) {
   const auto all = summary_of(of, wrong);
   if (how.on.json) return how.write(json::serialize(all) + "\n");
-  how.write(repl::to_text(all.at("currencies"), how.on) + "\n");
+  const bool is_empty = all.at("currencies").as_array().empty();
+  if (is_empty && wrong.empty()) return how.write("The books balance: the ledger has no accounts yet.\n");
+  if (!is_empty) how.write(repl::to_text(all.at("currencies"), how.on) + "\n");
   for (const auto& one : wrong) how.write("WRONG: " + one + "\n");
   if (wrong.empty())
     how.write("The books balance: every transfer left one account and reached another, " +

@@ -34,6 +34,7 @@ std::vector<mutant_hint> ledger_mutant_hints() {
       {"new-leader-has-no-timers", {"leader_returns"}},
       {"debts-of-an-earlier-lead", {"delivery_changes_hands", "hot_merchant"}},
       {"backup-cut-not-closed", {"restore_and_continue"}},
+      {"region-admits-second-copy", {"region_second_copy"}},
   };
 }
 

@@ -94,18 +94,26 @@ struct Founder {
 }
 
 # How a cluster began: the same on all nodes, for ever.
+enum RegionRole {
+  unknown @0;  # without regions, or from an older version
+  primary @1;
+  follower @2;
+}
+
 struct Charter {
   cluster @0 :UInt64;
   shards @1 :UInt16;
   replicas @2 :UInt16;
   founders @3 :List(Founder) $Bv.doc("By name.");
   history @4 :UInt64 $Bv.doc("The founder whose logs the cluster continues, as after a restore; 0 if all started empty.");
+  regionRole @5 :RegionRole $Bv.doc("Set only in a Welcome. A follower's cluster does not hold the main log.");
 }
 
 # A node that belongs to no cluster yet asks one that does; or a member asks another how it stands.
 struct AskCharter {
   node @0 :UInt64;
   question @1 :UInt64 $Bv.doc("Chosen by the sender and echoed in the response. 0 if node status is not requested.");
+  factsRequest @2 :UInt64 $Bv.doc("Identifies a run of bv admin doctor. 0 if no facts are requested.");
 }
 
 struct Welcome {
@@ -122,6 +130,7 @@ struct NodeStatus {
   code @1 :Text $Bv.doc("Why it is not ready, as /readyz has it, or the warning handler_unavailable; otherwise empty.");
   message @2 :Text;
   leads @3 :List(LedShard);
+  facts @4 :Text $Bv.doc("For bv admin doctor. Empty unless requested and supported.");
 }
 
 struct LedShard {
@@ -146,6 +155,10 @@ struct Said {
 struct Beat {
   said @0 :List(Said);
   clockNs @1 :Int64 $Bv.doc("The sender's clock at the time of sending. 0 from older versions.");
+  machineNs @2 :Int64 $Bv.doc("Its machine's clock, which differs from clockNs while it is skewed. 0 from older versions.");
+  monotonicNs @3 :Int64 $Bv.doc("Its monotonic clock.");
+  echoNs @4 :Int64 $Bv.doc("The last monotonicNs that it has received over this link, or 0.");
+  clockVerified @5 :Bool $Bv.doc("A majority or an operator has confirmed clockNs.");
 }
 
 # How far is the shard committed? Asked by a node that wants to know everything that was committed anywhere before.

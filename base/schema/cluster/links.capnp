@@ -22,6 +22,7 @@ struct Hello {
   cafNode @10 :Data $Bv.doc("The CAF node id that the sender's BASP handshake will have. Empty: it does not offer BASP.");
   apps @11 :Text $Bv.optional $Bv.maxLength(500) $Bv.pattern("[a-z0-9_,]*") $Bv.doc("The applications that are on, separated by commas. Absent: the program's default.");
   reservedNames @12 :List(Text) $Bv.doc("Types (type:NAME) and sagas (saga:NAME) of applications that are off and have stored data.");
+  settingDigests @13 :List(UInt64) $Bv.doc("Of the settings that all nodes must share: a hash of the name in the upper half, and of the value in the lower.");
 }
 
 struct Refusal {

@@ -72,6 +72,10 @@ struct Remove {
   fewerReplicas @1 :Bool $Bv.doc("Proceed even if too few nodes remain for all replicas.");
 }
 struct Rebalance {}
+struct SetReplicas {
+  replicas @0 :UInt16 $Bv.min(1) $Bv.max(7);
+  fewerReplicas @1 :Bool $Bv.doc("Confirms a decrease.");
+}
 struct Prefer { shard @0 :UInt16; name @1 :Text; }
 struct Lose { id @0 :UInt64; }
 struct Regain { id @0 :UInt64; featureLevel @1 :UInt32; address @2 :Text $Bv.maxLength(300); }
@@ -82,6 +86,7 @@ const nodeRemoved :Bv.Rejection = (code = "node_removed", why = "The node was pe
 const unknownNode :Bv.Rejection = (code = "unknown_node", why = "The cluster has no such node.");
 const nodeLeaving :Bv.Rejection = (code = "node_leaving", why = "The node is being removed.");
 const tooFewNodes :Bv.Rejection = (code = "too_few_nodes", why = "Too few nodes would be left.");
+const fewerReplicas :Bv.Rejection = (code = "fewer_replicas", why = "A decrease of the replicas was not confirmed.");
 const unknownShard :Bv.Rejection = (code = "unknown_shard", why = "The cluster has no such shard.");
 const notAVoter :Bv.Rejection = (code = "not_a_voter", why = "The node is not a voter of the shard.");
 const nodeNotActive :Bv.Rejection = (code = "node_not_active", why = "The node is not active and cannot lead a shard.");
@@ -109,6 +114,9 @@ struct Command {
     lose @8 :Lose $Bv.internal $Bv.doc("Marks an unresponsive node as lost. Its votes move to other nodes if there are enough.");
     regain @9 :Regain $Bv.internal $Bv.doc("Records that a node is reachable again, or that its details changed.");
     settle @10 :Settle $Bv.internal $Bv.doc("Records that a shard's Raft group matches its placement. No effect if the placement has changed.");
+    setReplicas @11 :SetReplicas $Bv.internal
+        $Bv.doc("Changes the number of voters per shard, a few shards at a time.")
+        $Bv.rejects([.tooFewNodes, .fewerReplicas]);
   }
 }
 
@@ -126,6 +134,7 @@ struct Placed { shard @0 :UInt16; voters @1 :List(UInt64); at @2 :Int64 $Bv.inst
 struct Settled { shard @0 :UInt16; revision @1 :UInt32; at @2 :Int64 $Bv.instant; }
 struct Balancing { on @0 :Bool; at @1 :Int64 $Bv.instant; }
 struct Removed { id @0 :UInt64; name @1 :Text; at @2 :Int64 $Bv.instant; }
+struct ReplicasChanged { replicas @0 :UInt16; at @1 :Int64 $Bv.instant; }
 
 struct Event {
   union {
@@ -137,5 +146,6 @@ struct Event {
     settled @5 :Settled;
     balancing @6 :Balancing;
     removed @7 :Removed;
+    replicasChanged @8 :ReplicasChanged;
   }
 }

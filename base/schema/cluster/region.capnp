@@ -100,6 +100,9 @@ struct Standing {
   members @26 :List(Text) $Bv.doc("The node IDs of its cluster, by name. A single node names itself.");
   types @27 :Text $Bv.doc("The names of its aggregate types, each followed by a space.");
   clockNs @28 :Int64 $Bv.doc("Its wall clock when it sent this. 0 from older versions.");
+  cluster @29 :UInt64 $Bv.doc("The ID of its cluster; a single node's link ID. 0 from older versions.");
+  history @30 :UInt64 $Bv.doc("The epoch of the last restore or promotion in its log.");
+  secondCopy @31 :Problem $Bv.doc("A copy of another node that it rejects, so that every node's status shows it.");
 }
 
 # What the next start must do to the data directory.

@@ -30,6 +30,10 @@ struct AppendRequest {
   committed @3 :UInt64;
   entries @4 :List(Data) $Bv.doc("Sealed batches, from previousIndex + 1 on without gaps.");
   rests @5 :Bool $Bv.doc("All followers have caught up. Heartbeats stop until there is new activity.");
+  # See storage/digest/log_digest.hpp. Each of these is 0 if it is unknown, and from older versions.
+  previousFingerprint @6 :UInt64;
+  previousDigest @7 :UInt64;
+  lastIndex @8 :UInt64 $Bv.doc("The end of the leader's log.");
 }
 
 struct AppendAnswer {
@@ -55,11 +59,20 @@ struct ReadRoundAnswer {
   round @1 :UInt64;
 }
 
+# Older versions treat every request as a repair, so their batches can be compared too.
+enum MendPurpose {
+  repair @0;
+  check @1;    # for `bv admin check`; the only purpose for which a quarantined replica sends batches
+  compare @2;  # also asks for the digest
+  dispute @3;  # as compare, and the recipient should compare its own log too
+}
+
 # Committed batches in the place of some that do not check out on the sender's disk. Any member may answer.
 struct MendRequest {
   from @0 :UInt64;
   through @1 :UInt64;
   session @2 :UInt64 $Bv.doc("Changes with each log repair, so that stale responses can be detected.");
+  purpose @3 :MendPurpose;
 }
 
 struct MendAnswer {
@@ -70,6 +83,8 @@ struct MendAnswer {
   term @4 :UInt64;
   leads @5 :Bool $Bv.doc("The sender leads in that term, and all entries of earlier terms are committed.");
   session @6 :UInt64 $Bv.doc("The requested index.");
+  digest @7 :UInt64 $Bv.doc("Of the log through `from`; 0 if it is unknown or was not requested.");
+  quarantined @8 :Bool;
 }
 
 struct Body {

@@ -95,7 +95,7 @@ struct State $Bv.doc("The schedule.") $Bv.route(method = "GET", path = "/api/bv/
   counts @8 :Counts;
   triggers @9 :UInt64 $Bv.doc("The number of the last manual trigger.");
   previousRun @10 :Text $Bv.internal $Bv.doc("The last run, until it is known to have ended.");
-  handledThrough @11 :Int64 $Bv.instant $Bv.internal $Bv.doc("No time up to this one becomes due any more. It never decreases.");
+  handledThrough @11 :Int64 $Bv.instant $Bv.internal $Bv.doc("No time up to this one becomes due any more. It decreases only when the schedule is reset after a clock was set back.");
   removed @12 :Bool $Bv.tombstone;
 }
 

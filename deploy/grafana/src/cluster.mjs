@@ -21,6 +21,8 @@ export default dashboard("Cluster", {
     graph("Nodes by version", "none", {
       "{{version}}, feature level {{feature_level}}": `count by (version, feature_level) (bv_build_info{${NODES}})`,
     }),
+    graph("Leader changes in the preceding 5 minutes", "none", { "{{instance}}": `round(increase(bv_leader_changes_total{${NODES}}[5m]))` }),
+    graph("Clock offset", "s", { "{{instance}}": `bv_clock_offset_seconds{${NODES}}` }),
   ],
   "Storage": [
     graph("Commit latency, p99", "s", { "{{instance}}": quantile(0.99, "bv_commit_seconds", "instance") }),

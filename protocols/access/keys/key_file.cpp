@@ -106,6 +106,7 @@ result<std::unique_ptr<key_file>> key_file::open_copy(const std::string& path) {
   if (::write(copy, content.data(), content.size()) == std::ssize(content))
     opened = key_file::open("/proc/self/fd/" + std::to_string(copy));
   ::close(copy);
+  if (opened) (*opened)->path_ = "/proc/self/fd/" + std::to_string((*opened)->file_);
   if (!opened) opened.error().context = path;
   return opened;
 }

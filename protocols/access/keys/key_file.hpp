@@ -50,7 +50,7 @@ class key_file {
   [[nodiscard]] branches::const_iterator branch_of(std::uint64_t number) const;
 
   const int file_;
-  const std::string path_;
+  std::string path_;
   bytes secret_;
   mutable std::mutex guard_;
   branches branches_;

@@ -17,7 +17,9 @@ namespace {
 timestamp moment(const ASN1_TIME* of) {
   std::tm utc{};
   if (!of || ASN1_TIME_to_tm(of, &utc) != 1) return {};
-  return timestamp{} + std::chrono::seconds(timegm(&utc));
+  // A certificate without an expiry has the year 9999 (RFC 5280, section 4.1.2.5), which a timestamp cannot hold.
+  constexpr std::time_t latest_s = 9'000'000'000;
+  return timestamp{} + std::chrono::seconds(std::clamp<std::time_t>(timegm(&utc), 0, latest_s));
 }
 
 std::string_view text_of(const ASN1_STRING* of) {

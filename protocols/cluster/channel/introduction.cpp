@@ -4,6 +4,7 @@
 #include "base/schema/cluster/meanings.hpp"
 #include "base/schema/evolution/stored_meaning.hpp"
 #include "protocols/cluster/channel/credentials.hpp"
+#include "protocols/cluster/channel/frame.hpp"
 
 namespace bv::cluster {
 namespace {
@@ -35,6 +36,9 @@ bytes encode_hello(const introduction& of) {
   said.caf_node = of.caf_node;
   said.apps = of.apps.on;
   said.reserved_names = of.apps.reserved_names;
+  said.setting_digests = of.apps.setting_digests;
+  // They only lead to warnings, so they must not make the peer reject the hello for its size.
+  if (encoded::encode(said).size() > introduction_bytes_max + of.meanings.size()) said.setting_digests.clear();
   return encoded::encode(said);
 }
 
@@ -50,7 +54,7 @@ result<introduction> decode_hello(bytes_view data) {
                       said.meaning,
                       std::move(said.meanings),
                       std::move(said.caf_node),
-                      {std::move(said.apps), std::move(said.reserved_names)}};
+                      {std::move(said.apps), std::move(said.reserved_names), std::move(said.setting_digests)}};
 }
 
 bytes encode_refusal(const error& why) {

@@ -2,6 +2,7 @@
 
 #include <chrono>
 #include <cstddef>
+#include <cstdint>
 #include <functional>
 #include <optional>
 #include <string>
@@ -21,10 +22,11 @@ struct certificate_files {
   std::string role = "node";  ///< that the certificates of both ends must have: "node" or "region"
 };
 
-/// What a node announces of its applications.
+/// What a node announces of its applications and settings.
 struct announced_apps {
-  std::optional<std::string> on = {};            ///< separated by commas; nothing: the program's default
-  std::vector<std::string> reserved_names = {};  ///< see Hello in links.capnp
+  std::optional<std::string> on = {};               ///< separated by commas; nothing: the program's default
+  std::vector<std::string> reserved_names = {};     ///< see Hello in links.capnp
+  std::vector<std::uint64_t> setting_digests = {};  ///< likewise
   friend bool operator==(const announced_apps&, const announced_apps&) = default;
 };
 

@@ -100,10 +100,20 @@ void outgoing_connector::adopt(const model::state& state, timestamp now) {
     return link_.refresh(worker_retry_delay);
   }
   worker_ = *std::move(worker);
+  warn_of_changed_start(state);
   const auto& replay = state.replay;
   starts_at_oldest_ = (state.live.cursor.empty() && state.start_at == timestamp{}) ||
                       (replay && !replay->only_dead_letters && replay->after.empty() && replay->since == timestamp{});
   if (replay && replay->only_dead_letters) warn_of_excluded_dead_letters(state);
+}
+
+void outgoing_connector::warn_of_changed_start(const model::state& state) const {
+  const bool wants_beginning = declared_.settings.start == start_position::beginning || host_.started_at == timestamp{};
+  if (wants_beginning == (state.start_at == timestamp{})) return;
+  const error why{
+      error_kind::invalid, "setting_ignored",
+      "`start` applies only to a new connector; restore it, and use `bv connectors replay` for earlier events"};
+  host_.log("a connector's start has changed", link_.id(), &why);
 }
 
 void outgoing_connector::warn_of_excluded_dead_letters(const model::state& state) const {

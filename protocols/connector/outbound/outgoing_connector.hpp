@@ -33,6 +33,7 @@ class outgoing_connector final : public connector_task {
  private:
   void adopt(const model::state& state, timestamp now);
   void warn_of_excluded_dead_letters(const model::state& state) const;
+  void warn_of_changed_start(const model::state& state) const;
   void stop_worker();
   void drive_sink(timestamp now);
   void open_sink(timestamp now);

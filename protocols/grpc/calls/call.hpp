@@ -1,5 +1,6 @@
 #pragma once
 
+#include <atomic>
 #include <functional>
 #include <string>
 #include <string_view>
@@ -13,7 +14,8 @@ namespace bv::grpc {
 /// What all calls of a server share; it outlives them.
 struct call_limits {
   open_streams& streams;
-  std::size_t message_size_bytes_max, stream_buffer_bytes_max;
+  std::atomic<std::size_t> message_size_bytes_max;  ///< a reload changes it
+  std::size_t stream_buffer_bytes_max;
 };
 
 /// What a method does with a client's messages, if he may send several. On his connection's thread: the next comes when all

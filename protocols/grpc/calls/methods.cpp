@@ -107,6 +107,11 @@ result<void> method_table::add(const std::string& name, method what) {
                      std::make_unique<method_endpoint>(std::move(what), bounds_, counts.add(name)));
 }
 
+void method_table::change_limits(const http::limits& bounds) {
+  streams.change_count_max(bounds.streams_max);
+  bounds_.message_size_bytes_max = bounds.body_size_bytes_max;
+}
+
 std::optional<duration> timeout_in(std::string_view field) {
   using namespace std::chrono_literals;
   constexpr std::string_view letters = "HMSmun";

@@ -34,13 +34,15 @@ class method_table {
 
   /// `name`: package.Service/Method. Errors: as route_table::add().
   result<void> add(const std::string& name, method what);
+  /// Threads: any.
+  void change_limits(const http::limits& bounds);
 
   open_streams streams;
   http::operation_counts counts;
 
  private:
   http::route_table& routes_;
-  const call_limits bounds_;
+  call_limits bounds_;
 };
 
 /// "100m" is 100 ms. Nothing if it is no value of grpc-timeout.

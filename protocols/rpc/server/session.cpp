@@ -8,8 +8,8 @@
 #include "protocols/edge/principal.hpp"
 #include "protocols/edge/spans/request_span.hpp"
 #include "protocols/rpc/server/event_sender.hpp"
-#include "protocols/rpc/wall_clock.hpp"
 #include "protocols/rpc/wire_values.hpp"
+#include "runtime/clock.hpp"
 #include "runtime/tracing/tracer.hpp"
 
 namespace bv::rpc {
@@ -55,7 +55,7 @@ class session final : public wire::Node::Server {
   }
 
   kj::Promise<void> ask(AskContext context) override {
-    auto request = read(context.getParams().getCommand(), wall_clock()).and_then(with_sound_caller);
+    auto request = read(context.getParams().getCommand(), runtime::system_clock().now()).and_then(with_sound_caller);
     context.releaseParams();
     edge::call_note note{"ask", request ? request->entity.text() : ""};
     return answer<runtime::receipt>(
@@ -65,7 +65,7 @@ class session final : public wire::Node::Server {
   }
 
   kj::Promise<void> tryOut(TryOutContext context) override {
-    auto request = read(context.getParams().getCommand(), wall_clock()).and_then(with_sound_caller);
+    auto request = read(context.getParams().getCommand(), runtime::system_clock().now()).and_then(with_sound_caller);
     return answer<std::string>(
         context, {"tryOut", request ? request->entity.text() : ""}, std::move(request),
         [this](auto& asked, auto handler) { client_->try_out(std::move(asked), std::move(handler)); },
@@ -75,7 +75,7 @@ class session final : public wire::Node::Server {
   kj::Promise<void> view(ViewContext context) override {
     const auto asked = context.getParams();
     auto request = entity_key::parse(text_of(asked.getEntity())).map([&](entity_key entity) {
-      return runtime::view_request{std::move(entity), deadline_in(asked.getPatienceNs(), wall_clock()),
+      return runtime::view_request{std::move(entity), deadline_in(asked.getPatienceNs(), runtime::system_clock().now()),
                                    asked.getStale() ? runtime::consistency::stale : runtime::consistency::linearizable};
     });
     return answer<runtime::entity_view>(

@@ -4,7 +4,10 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/assert.hpp"
 #include "runtime/cluster/features.hpp"
+#include "runtime/log/event_log.hpp"
+#include "runtime/mirror/durable_cell.hpp"
 #include "runtime/mirror/mirror.hpp"
 #include "runtime/node/node.hpp"
 #include "runtime/region/control/operations.hpp"
@@ -44,6 +47,7 @@ standing identity_of(const site_options& options) {
 
 controller::controller(environment env, stored state)
     : env_(std::move(env)), started_as_(state.role), state_(std::move(state)), self_(identity_of(env_.options)) {
+  BV_ASSERT(state_.step == step::none, "a node starts before its role change is complete");
   self_.types = env_.types;
   describe_self();
 }
@@ -54,6 +58,10 @@ void controller::step() {
     env_.exchange.start();
   }
   seen_ = env_.peers.now();
+  reject_second_cluster(self_, seen_);
+  // A write that fails is repeated in the next step.
+  if (seen_.addresses != stored_addresses_ && env_.addresses.write(seen_.addresses))
+    stored_addresses_ = seen_.addresses;
   // prepare() relies on the record that a step was planned with.
   if (state_.step == step::none) listen();
   settle_role();
@@ -155,6 +163,7 @@ void controller::settle_role() {
     unsaved_ = true;
   }
   if (state_.role == started_as_) return;
+  BV_ASSERT(state_.role != role::follower && started_as_ != role::follower, "a running node starts or stops following");
   if (state_.role == role::primary) return plan_restart("the handover has ended without a promotion");
   const auto why = fenced_error(state_);
   env_.main.fence(why);
@@ -171,13 +180,20 @@ void controller::describe_self() {
   self_.seat = state_.seat;
   self_.caught_up = state_.caught_up;
   self_.final_cut = handover_open(state_) ? attempt_.own_final_cut : bytes();
+  self_.history = std::max(state_.epoch, env_.main.events().epoch());
+  const auto copy = std::ranges::find_if(seen_.rejected, [](const rejected_link& link) {
+    return !link.name.empty() && link.reason.code == second_copy_code;
+  });
+  self_.second_copy = copy == seen_.rejected.end() ? problem{} : copy->reason;
   self_.members.clear();
   self_.used_feature_level = own_feature_level();
   if (const auto* const known = env_.cluster.members()) {
     const auto view = known->now();
+    self_.cluster = known->founded().cluster;
     if (view->version > 0) self_.used_feature_level = members::feature_level(view->state);
     for (const auto& member : members().founders) self_.members.push_back(member.name);
   } else {
+    self_.cluster = link_id(link_name(self_.node, self_.region)).value;
     self_.members.push_back(self_.node);
   }
   if (started_as_ == role::follower) describe_follower();
@@ -232,6 +248,7 @@ bool controller::save() {
 }
 
 void controller::send_standing() {
+  BV_ASSERT(!unsaved_, "a standing shows a state that is not stored");
   auto recipients = seen_.linked;
   for (const auto& other : seen_.accepted) recipients.push_back(other.id);
   // A timer may fire slightly early.
@@ -252,8 +269,12 @@ void controller::send_standing() {
 
 void controller::report_rejections() {
   auto rejected = seen_.rejected;
-  for (const auto& other : seen_.accepted)
+  for (const auto& other : seen_.accepted) {
     if (auto conflict = find_conflict(self_, other.standing)) rejected.push_back({other.name, *std::move(conflict)});
+    const auto& copy = other.standing.second_copy;
+    if (!copy.code.empty() && std::ranges::count(rejected, copy, &rejected_link::reason) == 0)
+      rejected.push_back({{}, copy});
+  }
   for (const auto& link : rejected)
     if (std::ranges::find(rejected_, link) == rejected_.end())
       env_.notes({note_level::error, "a region link is rejected: " + link.reason.code + ": " + link.reason.message});

@@ -51,6 +51,7 @@ class controller {
     std::string types;  ///< as in a standing
     const clock& time;
     durable_cell& cell;
+    durable_cell& addresses;  ///< see process_gate::encode_addresses()
     storage::journal& journal;
     node& main;
     node& cluster;  ///< see site::cluster_node()
@@ -85,7 +86,6 @@ class controller {
   static constexpr duration linking_time = std::chrono::seconds{3};
   /// How long a node waits for siblings that it does not need.
   static constexpr duration patience = std::chrono::seconds{1};
-  static constexpr duration handover_timeout = std::chrono::seconds{20};
   static constexpr duration decision_timeout = std::chrono::seconds{2};
 
   /// What a node knows of the current handover, and forgets at a restart.
@@ -135,6 +135,7 @@ class controller {
   bool unsaved_ = false, save_failed_ = false;
   standing self_, sent_;
   peers::snapshot seen_;
+  bytes stored_addresses_;
   std::vector<rejected_link> rejected_;
   std::vector<node_id> greeted_;
   duration sent_at_{};

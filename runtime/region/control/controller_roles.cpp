@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/assert.hpp"
 #include "runtime/mirror/log_source.hpp"
 #include "runtime/mirror/mirror.hpp"
 #include "runtime/node/node.hpp"
@@ -69,6 +70,7 @@ void controller::catch_up() {
 }
 
 void controller::begin_rejoin(frames::charter seat) {
+  BV_ASSERT(state_.role != role::primary && !state_.record.empty(), "a node rejoins without a promotion");
   state_.step = state_.role == role::follower ? step::follow : step::export_lost;
   state_.next_seat = std::move(seat);
   plan_restart("rejoining: region " + state_.record.back().region + " is the primary");
@@ -88,6 +90,7 @@ void controller::act_as_follower() {
 }
 
 void controller::take_up_promotion() {
+  BV_ASSERT(state_.role == role::follower && promotions_pending(state_) > 0, "there is no promotion to take up");
   const auto& last = state_.record.back();
   if (!exchanging_) return;
   // A node that is no founder, or a single node that has lost its data since, must not serve as the primary.
@@ -95,7 +98,9 @@ void controller::take_up_promotion() {
   const bool takes_part = env_.cluster.members()
                               ? find_founder(last.charter, self_.node) != nullptr
                               : promoted_cut && contains(env_.main.mirrored()->applied(), promoted_cut->cut);
-  if (takes_part) {
+  // A log that was restored from a later backup would be truncated to the promotion's cut.
+  const bool is_later = storage::epoch_of(highest_term(env_.journal, self_.shards)) >= last.epoch;
+  if (takes_part && !is_later) {
     state_.step = step::promote;
     return plan_restart("region " + last.region + " is the primary from epoch " + std::to_string(last.epoch) + " on");
   }
@@ -118,7 +123,7 @@ void controller::drive_handover() {
     // The cut moves when a sibling has more.
     if (const auto proposal = propose(); proposal.cut == self_.applied)
       submit(decision::promote{attempt_.id, encode(proposal)});
-  } else if (env_.uptime() - attempt_.since >= handover_timeout) {
+  } else if (env_.uptime() - attempt_.since >= env_.options.handover_timeout) {
     submit(decision::abort{attempt_.id});
   }
 }
@@ -131,12 +136,14 @@ void controller::detach(bool detached) {
 }
 
 promotion controller::propose() const {
+  BV_ASSERT(detached_ && handover_open(state_), "a node proposes a cut while it still reads from the primary");
   auto at = env_.main.mirrored()->applied_with_cursors();
   // The cursors that came with the log may be a second old, and subscriptions would repeat that second.
   if (attempt_.final_cut) at.cursors = attempt_.final_cut->cursors;
   auto highest = highest_term(env_.journal, self_.shards);
   if (!state_.record.empty()) highest = std::max(highest, first_term(state_.record.back()));
   const auto epoch = storage::epoch_of(storage::term_after_restore(highest, env_.time.now()));
+  BV_ASSERT(epoch > record_epoch(state_), "a proposal repeats an epoch");
   promotion proposal{.epoch = epoch,
                      .region = self_.region,
                      .planned = attempt_.final_cut.has_value(),
@@ -177,9 +184,10 @@ void controller::on_decision(const decision::state& decided) {
                                  ? "not every member of the primary was fenced"
                                  : "a majority of the follower did not reach the same cut";
   state_.handover.state = operation_state::failed;
-  state_.handover.failure = {"region_handover_aborted", std::string(reason) + " within " +
-                                                            std::to_string(handover_timeout / std::chrono::seconds{1}) +
-                                                            " s; the roles are unchanged"};
+  state_.handover.failure = {"region_handover_aborted",
+                             std::string(reason) + " within " +
+                                 std::to_string(env_.options.handover_timeout / std::chrono::seconds{1}) +
+                                 " s; the roles are unchanged"};
   unsaved_ = true;
   env_.notes({note_level::warning, "the handover is aborted: " + state_.handover.failure.message});
 }

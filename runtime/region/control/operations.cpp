@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/assert.hpp"
 #include "base/mutation.hpp"
 #include "runtime/region/control/record.hpp"
 
@@ -47,6 +48,28 @@ tl::unexpected<error> majority_missing(const std::string& region, const std::vec
                  fmt::format("a majority of region {} must be up; missing: {}", region, comma_list(lacking)));
 }
 
+bool is_follower_node(const standing& node) { return node.role == role::follower; }
+
+result<void> check_promotable(const standing& follower, const std::vector<const standing*>& nodes) {
+  BV_ASSERT(is_follower_node(follower), "only a follower can be promoted");
+  if (const auto down = members_lacking(follower, nodes, is_follower_node); !is_majority(follower, down)) {
+    auto missing = majority_missing(follower.region, down);
+    missing.value().message += ". Start them; if they are lost, see \"Failover without a majority\" in regions.md";
+    return missing;
+  }
+  if (is_majority(follower, members_lacking(follower, nodes, has_applied_cut))) return {};
+  return failure(error_kind::unavailable, "region_not_following",
+                 "a majority of the follower's nodes has no consistent copy of the primary's log yet");
+}
+
+problem find_promotion_obstacle(const situation& now) {
+  const auto* const follower = find_current(now, is_follower_node);
+  if (!follower)
+    return {"region_not_following", "no node of the follower is linked; start its nodes, or rejoin a fenced region"};
+  const auto checked = check_promotable(*follower, current_nodes(now));
+  return checked ? problem{} : problem{checked.error().code, checked.error().message};
+}
+
 result<operation_plan> plan_switch(const situation& now) {
   if (now.self.role == role::fenced) return wrong_role(now, "run `bv region rejoin` first");
   const auto* const primary = find_current(now, is_ready_primary);
@@ -81,12 +104,7 @@ result<operation_plan> plan_promotion(const operation_request& request, const si
                                follow_state_of(now.self) == follow_state::diverged
                                    ? "add --force to keep this region's history instead of its own"
                                    : "use `bv region switch`, or --force to accept a loss"));
-  const auto nodes = current_nodes(now);
-  const auto down = members_lacking(now.self, nodes, [](const standing& node) { return node.role == role::follower; });
-  if (!is_majority(now.self, down)) return majority_missing(now.self.region, down);
-  if (!is_majority(now.self, members_lacking(now.self, nodes, has_applied_cut)))
-    return failure(error_kind::unavailable, "region_not_following",
-                   "a majority of this region's nodes has no consistent copy of the primary's log yet");
+  BV_TRY(check_promotable(now.self, current_nodes(now)));
   const timestamp cut{now.self.closed_ns};
   operation_plan plan{
       .kind = operation_kind::promote,
@@ -206,6 +224,18 @@ node_status node_status_of(const standing& node, bool self, bool silent) {
           .lag_known = node.role == role::follower && node.lag_ms >= 0 && !silent};
 }
 
+void add_missing_members(const situation& now, std::vector<node_status>& listed) {
+  for (const auto* node : current_nodes(now))
+    for (const auto& member : node->members)
+      if (auto name = link_name(member, node->region); std::ranges::count(listed, name, &node_status::name) == 0)
+        listed.push_back({.name = std::move(name),
+                          .region = node->region,
+                          .role = node->role,
+                          .epoch = node->epoch,
+                          .silent = true,
+                          .missing = true});
+}
+
 std::string primary_region_of(const situation& now) {
   if (!now.state.record.empty()) return now.state.record.back().region;
   if (now.self.role != role::follower) return now.self.region;
@@ -282,9 +312,13 @@ status status_of(const situation& now, std::vector<rejected_link> rejected, bool
   shown.nodes.reserve(now.peers.size() + 1);
   shown.nodes.push_back(shown.self);
   for (const auto& other : now.peers) shown.nodes.push_back(node_status_of(other.standing, false, other.silent));
+  add_missing_members(now, shown.nodes);
   std::ranges::sort(shown.nodes, {}, &node_status::name);
   const auto& newest = state.rejoin.id > state.handover.id ? state.rejoin : state.handover;
   if (newest.id != 0) shown.operation = progress_of(newest, now, links_settled);
+  const bool changes_role =
+      promotions_pending(state) > 0 || (state.handover.id != 0 && state.handover.state == operation_state::running);
+  if (!changes_role) shown.promotion_obstacle = find_promotion_obstacle(now);
   if (state.last_rejoin.epoch != 0) shown.last_rejoin = state.last_rejoin;
   return shown;
 }

@@ -65,6 +65,7 @@ bool handover_open(const stored& state) {
 }
 
 void append_promotion(stored& state, promotion decided) {
+  BV_ASSERT(decided.epoch > record_epoch(state), "a promotion does not start a later epoch");
   // The cursors are most of a promotion's size, and only the new primary needs them.
   if (auto previous = decode_cut(state.record.empty() ? bytes_view() : state.record.back().encoded_cut)) {
     previous->cursors.clear();

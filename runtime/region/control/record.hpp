@@ -13,7 +13,8 @@
 namespace bv::runtime::region {
 
 // The cells of a site_folder.
-inline constexpr std::string_view state_cell = "state", cut_cell = "cut", backlog_cell = "backlog";
+inline constexpr std::string_view state_cell = "state", cut_cell = "cut", backlog_cell = "backlog",
+                                  addresses_cell = "addresses";
 
 /// Nothing if the cell was never written. Errors: `region_state_corrupt`, and the cell's.
 result<std::optional<stored>> read_state(durable_cell& cell);

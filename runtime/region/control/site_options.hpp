@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "base/schema/cluster/region.hpp"
+#include "base/time.hpp"
 
 namespace bv::runtime::region {
 
@@ -20,6 +21,7 @@ struct site_options {
   std::vector<std::string> nodes;  ///< the region addresses of all nodes of both regions
   std::string url;
   bool forwards_writes = true;
+  duration handover_timeout = std::chrono::seconds{20};  ///< `switch_timeout_s`
 };
 
 }  // namespace bv::runtime::region

@@ -46,10 +46,15 @@ bool is_source(const situation& now, const standing& other) {
 std::vector<follow_peer> follow_peers_of(const situation& now) {
   std::vector<follow_peer> usable;
   if (!in_current_epoch(now, now.self)) return usable;
-  for (const auto& [id, name, other, silent] : now.peers) {
+  for (const auto& [id, name, other, silent, listed] : now.peers) {
     if (is_source(now, other))
-      usable.push_back(
-          {.node = id, .name = name, .is_primary = true, .ready = other.ready, .url = other.url, .silent = silent});
+      usable.push_back({.node = id,
+                        .name = name,
+                        .is_primary = true,
+                        .ready = other.ready,
+                        .url = other.url,
+                        .silent = silent,
+                        .restore_epoch = other.history > now.self.history ? other.history : 0});
     else if (other.region == now.self.region && other.role == role::follower && in_current_epoch(now, other))
       usable.push_back({.node = id,
                         .name = name,

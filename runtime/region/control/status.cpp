@@ -15,8 +15,8 @@ std::string node_json(const node_status& node) {
   json_object json;
   json.text("name", node.name).text("region", node.region).text("role", name_of(node.role));
   json.number("epoch", node.epoch).flag("self", node.self).flag("ready", node.ready).flag("silent", node.silent);
-  json.text("url", node.url);
-  if (node.role != role::follower) return json.finish();
+  json.flag("missing", node.missing).text("url", node.url);
+  if (node.role != role::follower || node.missing) return json.finish();
   json.text("followState", to_string(node.follow_state)).text("source", node.source).time("closed", node.closed);
   if (node.lag_known) json.number("lagMs", whole_ms(node.lag));
   if (!node.follow_problem.code.empty()) json.raw("followProblem", problem_json(node.follow_problem));
@@ -90,6 +90,7 @@ std::string to_json(const status& value) {
   if (value.last_rejoin) json.raw("lastRejoin", rejoin_json(*value.last_rejoin));
   if (const auto& reseed = value.last_reseed)
     json.raw("lastReseed", json_object().time("from", reseed->from).time("until", reseed->until).finish());
+  if (!value.promotion_obstacle.code.empty()) json.raw("promotionObstacle", problem_json(value.promotion_obstacle));
   json.number("outboxPending", value.outbox_pending);
   return json.number("sentBytes", value.sent_bytes).number("receivedBytes", value.received_bytes).finish();
 }

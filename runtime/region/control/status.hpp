@@ -50,6 +50,7 @@ struct node_status {
   timestamp closed;
   duration lag{};          ///< while it is unknown: the uptime for this node, and 0 for others
   bool lag_known = false;  ///< false until the first cut after the node's start
+  bool missing = false;    ///< a member of either cluster without a link; it is also `silent`
 };
 
 struct status {
@@ -58,7 +59,7 @@ struct status {
   std::string primary_region;  ///< empty if this follower has not heard of it yet
   std::string primary_url;
   std::uint64_t epoch = 0;         ///< of the last promotion; 0 before the first
-  std::vector<node_status> nodes;  ///< this one and all linked ones, by name
+  std::vector<node_status> nodes;  ///< this one, the linked ones and the other members of their clusters, by name
   std::vector<rejected_link> rejected;
   std::vector<promotion> promotions;  ///< oldest first
   std::optional<operation_status> operation;
@@ -68,6 +69,8 @@ struct status {
   bool linking = false;
   std::uint64_t outbox_pending = 0;  ///< mergeable writes that the primary does not have yet
   std::uint64_t sent_bytes = 0, received_bytes = 0;
+  /// Why the follower could not be promoted now, with the remedy. No code if it could, and during a role change.
+  problem promotion_obstacle = {};
 };
 
 struct operation_request {

@@ -35,6 +35,8 @@ struct follow_peer {
   bool ready = false;       ///< of a primary: its node is healthy. Of a sibling: its mirror has started
   std::string url = {};     ///< of a primary: its public URL
   bool silent = false;      ///< of a primary: see peer::silent. It is not chosen, but an open stream stays
+  /// Of a primary: the epoch of a restore that this node's log does not show yet, or 0.
+  std::uint64_t restore_epoch = 0;
 
   // Of a sibling, from its follow_status:
   follow_state state = follow_state::not_following;

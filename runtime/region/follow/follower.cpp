@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/assert.hpp"
 #include "runtime/region/follow/source_choice.hpp"
 
 namespace bv::runtime::region {
@@ -53,6 +54,7 @@ void follower::reconsider() {
     problem_.reset();
     if (const auto* const current = find_peer(reader_.source()); current && current->is_primary) {
       verified_ = true;
+      verified_restore_ = std::max(verified_restore_, current->restore_epoch);
       divergence_.reset();
     }
   }
@@ -66,12 +68,17 @@ void follower::reconsider() {
         !candidate.is_primary && (candidate.state == follow_state::diverged) != divergence_.has_value();
     return reader_.fault() || avoided_until_.contains(candidate.node) || has_other_history;
   });
+  const bool has_new_restore =
+      std::ranges::any_of(usable, [this](const follow_peer& other) { return other.restore_epoch > verified_restore_; });
   const auto* const chosen = choose_source({.name = settings_.name,
                                             .closed = closed_,
                                             .source = reader_.source(),
                                             .detached = detaching_,
-                                            .verified = verified_},
+                                            .verified = verified_ && !has_new_restore},
                                            usable);
+  BV_ASSERT(!chosen || !chosen->is_primary || !detaching_, "a detached node reads from the primary");
+  BV_ASSERT(!chosen || !reader_.fault(), "a mirror that has failed has a source");
+  BV_ASSERT(detaching_ || !detached_, "a node is detached without a request");
   if (!chosen)
     reader_.close();
   else if (chosen->node != reader_.source())

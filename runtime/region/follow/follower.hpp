@@ -39,6 +39,8 @@ class follower {
   remote_log::reader& reader() { return reader_; }
   /// Without the lag, which depends on the time of the question, and the counters.
   [[nodiscard]] follow_status status() const;
+  /// The latest follow_peer::restore_epoch of a primary whose log is known to continue this node's.
+  [[nodiscard]] std::uint64_t verified_restore() const { return verified_restore_; }
 
  private:
   void tick();
@@ -58,7 +60,7 @@ class follower {
   bool detaching_ = false, detached_ = false, verified_ = false;
   std::optional<error> divergence_, problem_;
   std::optional<reseed_report> last_reseed_;
-  std::uint64_t reduced_batches_ = 0;
+  std::uint64_t reduced_batches_ = 0, verified_restore_ = 0;
   timestamp closed_;               ///< of the applied cut; 0 until one is complete
   bool behind_retention_ = false;  ///< from the first reduced batch until a cut with `reseed_end_` is applied
   std::vector<log_position> reseed_end_;

@@ -4,6 +4,7 @@
 #include <optional>
 #include <utility>
 
+#include "base/assert.hpp"
 #include "base/mutation.hpp"
 #include "runtime/region/follow/source_choice.hpp"
 #include "runtime/replicas/request_forwarder.hpp"
@@ -138,6 +139,7 @@ void forwarding_gateway::forward(forwarded request,
   const auto number = next_number_++;
   request.primary = primary_;
   if (primary_.value != 0 && !stopped_ && in_flight_.size() < in_flight_max && send_(primary_, frame(number))) {
+    BV_ASSERT(!in_flight_.contains(number), "a request is forwarded twice");
     in_flight_.emplace(number, std::move(request));
     return;
   }
@@ -195,6 +197,7 @@ void forwarding_gateway::set_peers(const std::vector<follow_peer>& peers) {
     const std::lock_guard lock(mutex_);
     const auto* chosen = closed_ ? nullptr : choose_primary(peers, primary_);
     if (chosen && chosen->silent) chosen = choose_primary(peers, {});
+    BV_ASSERT(!chosen || (chosen->is_primary && chosen->ready), "writes go to a node that is not a ready primary");
     primary_ = chosen ? chosen->node : node_id{};
     if (chosen && !chosen->url.empty()) primary_url_ = chosen->url;
   }

@@ -8,6 +8,7 @@
 #include <utility>
 #include <variant>
 
+#include "base/assert.hpp"
 #include "runtime/log/yielding_actor.hpp"
 #include "runtime/node/node.hpp"
 #include "runtime/region/follow/follower.hpp"
@@ -51,6 +52,7 @@ struct log_exchange::parts {
   bool send(node_id to, const log_frames::content& content);
   void start();
   void tick_forwarder();
+  void update_forwarder();
   void publish();
   void receive(node_id from, bytes_view frame);
   [[nodiscard]] response_handler responder(node_id to);
@@ -90,6 +92,7 @@ struct log_exchange::parts {
   std::optional<follower> following;
   std::vector<follow_peer> peers;
   bool detached = false;
+  std::uint64_t verified_restore = 0;  ///< as the forwarder knows it
 
   mutable std::mutex mutex;  ///< guards the members below
   follow_status published;
@@ -126,6 +129,7 @@ bool log_exchange::parts::send(node_id to, const log_frames::content& content) {
 }
 
 void log_exchange::parts::start() {
+  BV_ASSERT(!serving, "the log exchange is started twice");
   auto* const copy = local.mirrored();
   if (!copy) {
     serving.emplace(local.source(), host);
@@ -140,7 +144,7 @@ void log_exchange::parts::start() {
   serving.emplace(local.source(), host, [this] { return following->reader().as_of(); });
   following->detach(detached);
   following->set_peers(peers);
-  forwarder->set_peers(peers);
+  update_forwarder();
   following->start();
   tick_forwarder();
 }
@@ -150,7 +154,17 @@ void log_exchange::parts::tick_forwarder() {
   host.post(forwarder_tick_interval, [this] { tick_forwarder(); });
 }
 
+/// A restored primary gets no writes before its log is known to continue this node's.
+void log_exchange::parts::update_forwarder() {
+  BV_ASSERT(following->verified_restore() >= verified_restore, "a verified restore is forgotten");
+  verified_restore = following->verified_restore();
+  auto writable = peers;
+  for (auto& candidate : writable) candidate.ready = candidate.ready && candidate.restore_epoch <= verified_restore;
+  forwarder->set_peers(writable);
+}
+
 void log_exchange::parts::publish() {
+  if (following->verified_restore() != verified_restore) update_forwarder();
   auto current = following->status();
   const bool has_stopped = current.state == follow_state::diverged || current.state == follow_state::failed;
   forwarder->set_stopped(has_stopped ? current.problem : std::nullopt);
@@ -221,7 +235,7 @@ void log_exchange::set_peers(std::vector<follow_peer> peers) {
   parts_->host.post({}, [p = parts_.get(), peers = std::move(peers)] {
     p->peers = peers;
     if (!p->following) return;
-    p->forwarder->set_peers(peers);
+    p->update_forwarder();
     p->following->set_peers(peers);
   });
 }

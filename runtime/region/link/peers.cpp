@@ -74,7 +74,7 @@ bool may_resume_as_primary(const stored& own, const std::vector<peer>& linked, d
   const auto own_epoch = own.record.empty() ? 0 : own.record.back().epoch;
   std::size_t heard = 0, members = 0;
   bool sibling_serves = false;
-  for (const auto& [id, name, other, silent] : linked) {
+  for (const auto& [id, name, other, silent, listed] : linked) {
     if (silent) continue;
     if (other.record_epoch > own_epoch) return false;  // its next standing has the record
     if (other.region == own.region) {
@@ -87,17 +87,41 @@ bool may_resume_as_primary(const stored& own, const std::vector<peer>& linked, d
   return sibling_serves || 2 * heard > members || waited >= linking_wait_max;
 }
 
+void reject_second_cluster(const standing& own, peers::snapshot& seen) {
+  if (own.role != role::follower) return;
+  const auto is_candidate = [&](const peer& other) {
+    const auto& heard = other.standing;
+    return heard.region != own.region && heard.role != role::follower && heard.cluster != 0 && heard.epoch == own.epoch;
+  };
+  const auto rank = [&](const peer& other) { return std::pair(other.listed, other.standing.history == own.history); };
+  const peer* best = nullptr;
+  for (const auto& other : seen.accepted)
+    if (is_candidate(other) && other.standing.ready && (!best || rank(other) > rank(*best))) best = &other;
+  if (!best) return;
+  std::erase_if(seen.accepted, [&, name = best->name, cluster = best->standing.cluster,
+                                best_rank = rank(*best)](const peer& other) {
+    if (!is_candidate(other) || other.standing.cluster == cluster || rank(other) >= best_rank) return false;
+    seen.rejected.push_back({other.name,
+                             {second_copy_code, other.name + " runs as a primary outside the cluster of " + name +
+                                                    ". Stop the copy; to rehearse a restore, use --drill"}});
+    return true;
+  });
+}
+
 peers::snapshot peers::now() const {
   const auto uptime = calls_.uptime();
   snapshot seen;
   const std::lock_guard lock(mutex_);
+  seen.rejected = gate_.rejected(uptime);
+  seen.addresses = gate_.encode_addresses();
   seen.linked.reserve(links_.size());
   for (const auto& [id, known] : links_) {
     seen.linked.push_back(id);
     if (known.mismatch)
       seen.rejected.push_back({known.name, *known.mismatch});
     else if (known.last)
-      seen.accepted.push_back({id, known.name, *known.last, uptime - known.heard_at > silence_max});
+      seen.accepted.push_back(
+          {id, known.name, *known.last, uptime - known.heard_at > silence_max, gate_.is_listed(known.name)});
   }
   for (const auto& refused : refusals_)
     if (uptime - refused.at < refusal_lifetime) seen.rejected.push_back({{}, refused.reason});
@@ -111,13 +135,23 @@ result<void> peers::admit(const node_hello& other) {
                  "node " + other.name + " uses a cluster link, but this address is [region] listen");
 }
 
+result<void> peers::admit_process(const node_hello& other, const peer_process& process) {
+  const auto uptime = calls_.uptime();
+  const std::lock_guard lock(mutex_);
+  const auto linked = links_.find(other.node);
+  if (linked == links_.end()) return gate_.admit(other, process, std::nullopt, uptime);
+  return gate_.admit(other, process, linked->second.heard_at, uptime);
+}
+
 void peers::on_refused(const error& why) {
   if (why.code == "own_address") return;  // the list of nodes includes this one
+  if (why.code == "link_exists") return;
   refusal refused{{why.code, why.message}, calls_.uptime()};
   // Unlike in a cluster, a node's ID does not come from its data directory.
   if (why.code == "node_id_taken")
     refused.reason = {"region_mismatch",
-                      "two nodes have the same [node] id and [region] name; each region needs a name of its own"};
+                      "two nodes have the same [node] id and [region] name; stop the one that is a copy, or give "
+                      "each region a name of its own"};
   const std::lock_guard lock(mutex_);
   std::erase_if(refusals_, [&](const refusal& old) { return old.reason == refused.reason; });
   if (refusals_.size() == refusals_max) refusals_.erase(refusals_.begin());
@@ -125,9 +159,10 @@ void peers::on_refused(const error& why) {
 }
 
 void peers::on_link_up(const node_hello& to) {
+  const auto uptime = calls_.uptime();
   {
     const std::lock_guard lock(mutex_);
-    links_.insert_or_assign(to.node, link{to.name});
+    links_.insert_or_assign(to.node, link{.name = to.name, .heard_at = uptime});
   }
   calls_.changed();
 }

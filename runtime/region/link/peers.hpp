@@ -12,6 +12,7 @@
 #include "base/schema/cluster/region.hpp"
 #include "base/time.hpp"
 #include "runtime/cluster/interconnect.hpp"
+#include "runtime/region/link/process_gate.hpp"
 
 namespace bv::runtime::region {
 
@@ -36,13 +37,7 @@ struct peer {
   std::string name;  ///< see link_name()
   region::standing standing;
   bool silent = false;  ///< the link is up, but no frame has arrived for a second
-};
-
-/// A node that this one does not work with, or that does not work with this one.
-struct rejected_link {
-  std::string name;  ///< empty if the link failed before the other node was identified
-  problem reason;
-  friend bool operator==(const rejected_link&, const rejected_link&) = default;
+  bool listed = false;  ///< see process_gate.hpp
 };
 
 /// Whether a standing has changed in a way that other nodes act on at once, unlike its lag.
@@ -82,14 +77,18 @@ class peers final : public interconnect_listener {
     std::vector<node_id> linked;
     std::vector<peer> accepted;  ///< by name
     std::vector<rejected_link> rejected;
+    bytes addresses = {};  ///< see process_gate::encode_addresses()
   };
 
   /// `identity`: the fields of this node's standing that find_mismatch() compares.
   peers(standing identity, handlers calls) : identity_(std::move(identity)), calls_(std::move(calls)) {}
 
+  /// Before the links start.
+  void set_gate(process_gate gate) { gate_ = std::move(gate); }
   [[nodiscard]] snapshot now() const;
 
   result<void> admit(const node_hello& other) override;
+  result<void> admit_process(const node_hello& other, const peer_process& process) override;
   void on_refused(const error& why) override;
   void on_link_up(const node_hello& to) override;
   void on_link_down(node_id to) override;
@@ -117,6 +116,11 @@ class peers final : public interconnect_listener {
   mutable std::mutex mutex_;
   std::map<node_id, link> links_;
   std::vector<refusal> refusals_;
+  process_gate gate_;
 };
+
+/// A copy of the primary can also run under a name that is free. If a follower hears from two clusters of the primary
+/// region, it keeps the one that is listed, or else the one with its own history, and rejects the other's nodes.
+void reject_second_cluster(const standing& own, peers::snapshot& seen);
 
 }  // namespace bv::runtime::region

@@ -46,6 +46,7 @@ class decision {
 
   result<void> operator()(const pause& cmd) {
     if (!exists()) return unknown_schedule();
+    static_cast<void>(reset_if_ahead());  // an unusable rule must not prevent the pause
     if (state_.paused) {
       if (!cmd.reason.empty() && cmd.reason != state_.pause_reason) add(paused{cmd.reason});
       return {};
@@ -57,6 +58,7 @@ class decision {
 
   result<void> operator()(const resume&) {
     if (!exists()) return unknown_schedule();
+    BV_TRY(reset_if_ahead());
     if (!state_.paused) return {};
     BV_ASSIGN(const auto rule, stored_rule());
     add(resumed{});
@@ -88,7 +90,10 @@ class decision {
     return {};
   }
 
-  result<void> operator()(const tick&) { return handle_due_times(); }
+  result<void> operator()(const tick&) {
+    BV_TRY(reset_if_ahead());
+    return handle_due_times();
+  }
 
   result<void> operator()(const observe_run& cmd) {
     if (cmd.run_id != state_.previous_run) return {};
@@ -171,6 +176,17 @@ class decision {
     planned fact{std::max(after, state_.handled_through), {}};
     for (const auto time : rule.next_times(fact.after, upcoming_count)) fact.upcoming.push_back({time});
     add(std::move(fact));
+  }
+
+  /// A time that has already run can become due again. Its run has the same ID, so it does not start twice.
+  result<void> reset_if_ahead() {
+    if (!is_ahead_of(state_, ctx_.now)) return {};
+    BV_ASSIGN(const auto rule, stored_rule());
+    for (const auto& time : std::vector(state_.queue))
+      if (time.trigger == 0 && time.scheduled_at > ctx_.now) add(skipped{time, "the clock was set back", ctx_.now});
+    add(planned{ctx_.now, {}});
+    if (!state_.paused) plan(rule, ctx_.now);
+    return {};
   }
 
   result<void> handle_due_times() {

@@ -28,6 +28,11 @@ inline timestamp next_due(const state& current) {
   return current.upcoming.empty() ? timestamp{} : current.upcoming.front().at;
 }
 
+/// Whether its times were handled by a clock that has since been set back. `tick`, `pause` and `resume` then reset it.
+inline bool is_ahead_of(const state& current, timestamp now) {
+  return !current.removed && current.handled_through - now > lateness_max;
+}
+
 /// Whether there is a run to start, now or after the previous one.
 inline bool has_work(const state& current) { return current.starting || !current.queue.empty(); }
 

@@ -7,6 +7,7 @@
 
 #include "base/backoff.hpp"
 #include "runtime/refusal.hpp"
+#include "sagas/engine/schedules/clock_repair.hpp"
 #include "sagas/engine/schedules/decide.hpp"
 
 namespace bv::sagas::schedule {
@@ -32,7 +33,8 @@ class installer : public std::enable_shared_from_this<installer> {
   void send_next() {
     if (pending_.empty()) {
       shared_->installed = true;
-      return end_first_attempt();
+      end_first_attempt();
+      return repair_after_clock_jumps(host_, shared_->notes);
     }
     const auto key = entity_key::make(entity_key::default_tenant, type_name, pending_.front().first);
     if (!key) return on_response(failure(key.error()));

@@ -10,6 +10,7 @@
 #include "sim/plan/playbook.hpp"
 #include "sim/plan/primary_service.hpp"
 #include "sim/plan/probes.hpp"
+#include "sim/plan/scenario/check_mistakes.hpp"
 #include "sim/plan/scenario/format.hpp"
 #include "sim/plan/scenario/part_names.hpp"
 #include "sim/plan/scenario/recorded_tables.hpp"
@@ -88,6 +89,7 @@ class check {
   void check_world() {
     at_ = "world";
     for (auto& problem : check_regions(what_)) found_.push_back(std::move(problem));
+    for (auto& problem : check_mistakes(what_)) found_.push_back(std::move(problem));
     if (!what_.clocks.empty()) check_node(what_.clocks.size() - 1);
     // A file can't hold more: TOML's integers have a sign.
     if (what_.processor.seed > static_cast<std::uint64_t>(std::numeric_limits<std::int64_t>::max()))
@@ -107,8 +109,10 @@ class check {
       check_clock(what_.clocks[node], left);
     }
     for (std::size_t i = 0; i < what_.faults.size(); ++i) {
-      at_ = part::fault(i, "clock");
+      at_ = part::fault(i, format::fault_kinds[what_.faults[i].what.index()]);
       if (const auto* jump = std::get_if<clock_fault>(&what_.faults[i].what)) check_clock(jump->to, left);
+      if (const auto* wrong = std::get_if<wrong_clock_fault>(&what_.faults[i].what))
+        check_clock({wrong->ahead_by}, left);
     }
   }
 

@@ -17,10 +17,13 @@ inline constexpr std::array<std::string_view, 3> write_moments{"before", "torn",
 inline constexpr std::array<std::string_view, 4> unsynced_fates{"lost", "torn", "kept", "drawn"};
 inline constexpr std::array<std::string_view, 4> behaviours{"approve", "decline", "fail", "hang"};
 inline constexpr std::array<std::string_view, 3> region_commands{"promote", "switch", "rejoin"};
+inline constexpr std::array<std::string_view, 2> wrong_configs{"alone", "other_member"};
+inline constexpr std::array<std::string_view, 3> missing_files{"wal", "log", "identity"};
 /// What `do` may say: the kinds in the order of fault_action, and "any", for another one each time (any_fault.hpp).
-inline constexpr std::array<std::string_view, 16> fault_words{
-    "crash",     "pause",   "disk_full", "disk_error", "slow_disk", "bit_rot", "clock",  "link",
-    "processor", "command", "stop",      "backup",     "restore",   "outage",  "region", "any"};
+inline constexpr std::array<std::string_view, 21> fault_words{
+    "crash",  "pause",        "disk_full",     "disk_error",    "slow_disk",   "bit_rot",     "clock",
+    "link",   "processor",    "command",       "stop",          "backup",      "restore",     "outage",
+    "region", "wrong_config", "old_directory", "missing_files", "wrong_clock", "second_copy", "any"};
 inline constexpr std::size_t any_kind = fault_words.size() - 1;
 inline constexpr std::span<const std::string_view, any_kind> fault_kinds(fault_words.data(), any_kind);
 static_assert(fault_kinds.size() == std::variant_size_v<fault_action>);
@@ -52,6 +55,7 @@ void describe_world(Fields& f, plan& p) {
   f.flag("reactions", p.reactions);
   describe_percent(f, "trace_percent", p.trace_percent);
   f.flag("link_streams", p.link_streams);
+  f.flag("supervise_clocks", p.supervise_clocks);
 }
 
 /// [regions]
@@ -356,6 +360,31 @@ void describe(Fields& f, region_fault& x) {
   f.choice("command", x.command, region_commands);
   f.flag("force", x.force);
   f.flag("optional", x.optional);
+}
+template <class Fields>
+void describe(Fields& f, wrong_config_fault& x) {
+  f.choice("config", x.config, wrong_configs);
+  f.time("down", x.down);
+}
+template <class Fields>
+void describe(Fields& f, old_directory_fault& x) {
+  f.time("age", x.age);
+  f.time("down", x.down);
+}
+template <class Fields>
+void describe(Fields& f, missing_files_fault& x) {
+  f.choice("files", x.files, missing_files);
+  f.time("down", x.down);
+}
+template <class Fields>
+void describe(Fields& f, wrong_clock_fault& x) {
+  f.time("ahead_by", x.ahead_by, any_time);
+  f.time("lasts", x.lasts);
+  f.flag("at_boot", x.at_boot);
+}
+template <class Fields>
+void describe(Fields& f, second_copy_fault& x) {
+  f.time("lasts", x.lasts);
 }
 
 }  // namespace bv::sim::format

@@ -24,6 +24,11 @@ void voter_book::committed(storage::shard_id shard, storage::log_index index, by
   if (auto found = decode(shard, index, data)) committed_[shard].emplace(index, *std::move(found));
 }
 
+void voter_book::lost(storage::shard_id shard, storage::log_index from) {
+  auto& agreed = committed_[shard];
+  agreed.erase(agreed.lower_bound(from), agreed.end());
+}
+
 void voter_book::restored(const std::vector<storage::log_index>& cut) {
   cut_ = cut;
   stored_.clear();

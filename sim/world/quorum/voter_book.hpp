@@ -34,6 +34,8 @@ class voter_book {
   /// The node's log ends before `from`.
   void truncated(std::uint64_t node, storage::shard_id shard, storage::log_index from);
   void committed(storage::shard_id shard, storage::log_index index, bytes_view data);
+  /// The committed batches from `from` on are lost.
+  void lost(storage::shard_id shard, storage::log_index from);
   /// A new cluster continues the logs after `cut`, by shard. The configurations up to there do not apply to it.
   void restored(const std::vector<storage::log_index>& cut);
 

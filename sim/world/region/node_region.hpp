@@ -43,6 +43,8 @@ class node_region {
   /// Returns `respond`, with a check that a fenced node does not accept the command.
   virtual runtime::receipt_handler check_fence(runtime::receipt_handler respond) = 0;
   virtual void operate(const region_fault& command) = 0;
+  /// Runs a copy of a serving primary's node under the same name, at another address. No effect on any other node.
+  virtual void start_second_copy(duration lasts) = 0;
 
   // What the node does.
 

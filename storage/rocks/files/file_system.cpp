@@ -117,20 +117,24 @@ class watched_file_system final : public rocksdb::FileSystemWrapper {
   disk& seam_;
 };
 
+std::shared_ptr<rocksdb::FileSystem> files_behind(const file_access& with) {
+  auto files = rocksdb::FileSystem::Default();
+  if (with.seam) files = std::make_shared<watched_file_system>(std::move(files), *with.seam);
+  if (with.cipher) files = make_encrypted_files(std::move(files), with.cipher);
+  return files;
+}
+
 }  // namespace
 
 std::unique_ptr<rocksdb::Env> make_env(const file_access& with) {
   if (!with.seam && !with.cipher) return nullptr;
-  auto files = rocksdb::FileSystem::Default();
-  if (with.seam) files = std::make_shared<watched_file_system>(std::move(files), *with.seam);
-  if (with.cipher) files = make_encrypted_files(std::move(files), with.cipher);
-  return rocksdb::NewCompositeEnv(files);
+  return rocksdb::NewCompositeEnv(files_behind(with));
 }
 
 /// A seam models files that only grow at their end, and zeros in an encrypted file would look like a torn write.
-std::unique_ptr<rocksdb::Env> make_journal_env(const file_access& with) {
-  if (with.seam || with.cipher) return make_env(with);
-  return rocksdb::NewCompositeEnv(make_prewritten_wal(rocksdb::FileSystem::Default()));
+std::shared_ptr<rocksdb::FileSystem> make_journal_files(const file_access& with) {
+  if (with.seam || with.cipher) return files_behind(with);
+  return make_prewritten_wal(rocksdb::FileSystem::Default());
 }
 
 }  // namespace bv::storage

@@ -19,7 +19,7 @@ struct file_access {
 /// the seam must outlive both. Null if nothing stands between: RocksDB then uses its own.
 std::unique_ptr<rocksdb::Env> make_env(const file_access& with);
 
-/// As make_env(), with a prewritten write-ahead log where that is possible.
-std::unique_ptr<rocksdb::Env> make_journal_env(const file_access& with);
+/// As make_env(), with a prewritten write-ahead log where that is possible. Never null.
+std::shared_ptr<rocksdb::FileSystem> make_journal_files(const file_access& with);
 
 }  // namespace bv::storage

@@ -18,8 +18,8 @@
 //
 // With durability "fsync" each mark covers all writes before it. With "os" several writes may be lost in a
 // power cut, and the disk may keep later ones and lose earlier: marks lag, and such a hole is a tail too.
-// What remains ambiguous is the very last write: corruption in it looks like a torn one. A clean stop leaves an
-// empty log behind.
+// Corruption in the very last write looks like a torn write, unless the inventory shows that it was durable. A clean
+// stop leaves an empty log behind.
 #include "storage/rocks/files/wal.hpp"
 
 #include <fcntl.h>
@@ -278,6 +278,25 @@ result<void> fix_all(const std::string& folder, const std::vector<std::string>& 
   return sync_names(folder);
 }
 
+std::string wal_name_in(const std::string& path) { return std::filesystem::path(path).filename().string(); }
+
+bool ends_too_early(const std::vector<std::string>& files, const wal_end& end, const file_sizes& required) {
+  for (auto i = end.file; i < files.size(); ++i)
+    if (const auto entry = required.find(wal_name_in(files[i]));
+        entry != required.end() && entry->second > (i == end.file ? end.at : 0))
+      return true;
+  return false;
+}
+
+std::string place_of_end(const std::vector<std::string>& files, const wal_end& end) {
+  return files[end.file] + ", byte " + std::to_string(end.at);
+}
+
+tl::unexpected<error> damaged_wal(const std::string& place) {
+  return failure(error_kind::internal, "journal_corrupt",
+                 "the journal's write-ahead log is damaged, and acknowledged writes are affected", place);
+}
+
 }  // namespace
 
 result<void> sync_wal(const std::string& folder, disk* seam) {
@@ -293,7 +312,7 @@ bytes encode_sync_mark(std::uint64_t sequence) {
 }
 
 result<void> repair_wal(const std::string& folder, const file_access& with,
-                        const std::function<void(const std::string&)>& on_note) {
+                        const std::function<void(const std::string&)>& on_note, const file_sizes& required) {
   BV_ASSIGN(const auto files, wal_files(folder));
   BV_ASSIGN(const auto end, find_end(files, std::numeric_limits<std::uint64_t>::max(), with));
   if (end.file == files.size() || mutated("torn-tail-accepted")) return fix_all(folder, files, with.seam);
@@ -302,12 +321,8 @@ result<void> repair_wal(const std::string& folder, const file_access& with,
     BV_ASSIGN(const auto later, read_content(files[i], with));
     proven = std::max(proven, synced_according_to(later, 0));
   }
-  const auto place = files[end.file] + ", byte " + std::to_string(end.at);
-  if (proven > end.sequence)
-    return failure(error_kind::internal, "journal_corrupt",
-                   "the journal's write-ahead log is damaged, and acknowledged writes follow the damage; restore the "
-                   "data directory from a backup",
-                   place);
+  const auto place = place_of_end(files, end);
+  if (proven > end.sequence || ends_too_early(files, end, required)) return damaged_wal(place);
   BV_ASSIGN(const auto size_bytes, cut(files, end, with));
   const bool only_prewritten = end.file + 1 == files.size() && end.data.size() % prewritten_page_bytes == 0 &&
                                end.data.find_first_not_of('\0', end.at) == bytes::npos;
@@ -315,6 +330,33 @@ result<void> repair_wal(const std::string& folder, const file_access& with,
     on_note("journal: the last write was torn; truncated " + std::to_string(size_bytes) +
             " bytes after the last complete write at " + place);
   return fix_all(folder, files, with.seam);
+}
+
+result<void> check_wal(const std::string& folder, const file_access& with, const file_sizes& required) {
+  BV_ASSIGN(const auto files, wal_files(folder));
+  BV_ASSIGN(const auto end, find_end(files, std::numeric_limits<std::uint64_t>::max(), with));
+  if (ends_too_early(files, end, required)) return damaged_wal(place_of_end(files, end));
+  return {};
+}
+
+result<void> cut_wal_at_loss(const std::string& folder, const file_access& with, const file_sizes& required) {
+  constexpr auto no_limit = std::numeric_limits<std::uint64_t>::max();
+  const std::filesystem::path directory(folder);
+  auto first_incomplete = no_limit;
+  for (const auto& [name, size_bytes] : required)
+    if (is_wal_name(name) && !check_log_file(directory / name, size_bytes, with.cipher.get()))
+      first_incomplete = std::min(first_incomplete, file_number_of(name));
+  BV_ASSIGN(const auto files, wal_files(folder));
+  for (const auto& path : files) {
+    const auto number = file_number_of(wal_name_in(path));
+    const auto content = number == first_incomplete ? read_content(path, with) : bytes();
+    const bool lost_header = !content && content.error().code == "data_not_encrypted";
+    if (number > first_incomplete || lost_header) BV_TRY(fix_file(path, 0, with.seam));
+  }
+  BV_ASSIGN(const auto end, find_end(files, no_limit, with));
+  // The later files first, so that an interrupted run leaves no gap between intact files.
+  for (auto i = end.file + 1; i < files.size(); ++i) BV_TRY(fix_file(files[i], 0, with.seam));
+  return end.file < files.size() ? fix_content(files[end.file], end.at, with) : result<void>{};
 }
 
 result<void> cut_wal_after(const std::string& folder, std::uint64_t sequence, const file_access& with) {

@@ -7,6 +7,7 @@
 #include "base/bytes.hpp"
 #include "base/result.hpp"
 #include "storage/rocks/files/file_system.hpp"
+#include "storage/rocks/files/inventory.hpp"
 
 namespace bv::storage {
 
@@ -14,7 +15,13 @@ namespace bv::storage {
 /// is cut at the last whole write, with a line to `on_note`; damage in front of writes that were acknowledged
 /// is `journal_corrupt` with the file and the byte. What is left is durable when it returns.
 result<void> repair_wal(const std::string& folder, const file_access& with,
-                        const std::function<void(const std::string&)>& on_note);
+                        const std::function<void(const std::string&)>& on_note, const file_sizes& required = {});
+
+/// Error `journal_corrupt` if bytes that the inventory requires are damaged. Changes nothing.
+result<void> check_wal(const std::string& folder, const file_access& with, const file_sizes& required);
+
+/// Durably discards everything from the first damaged or missing write on, even if it was acknowledged.
+result<void> cut_wal_at_loss(const std::string& folder, const file_access& with, const file_sizes& required);
 
 /// Durably removes every write after RocksDB's `sequence` from the write-ahead log: what failed must not come
 /// back at the next start. The database must not write any more.

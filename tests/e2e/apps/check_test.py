@@ -24,6 +24,8 @@ class check_test(AppCase):
         node = self.node(**hosting()).start()
         for words, app in ((["catalog", "export"], "shop"), (["model", "show", "fraud"], "wallet")):
             self.assertIn(f"needs the application {app}", self.bv(*words, "--connect", node.folder / "data/rpc.sock", exit_code=1))
+        for words, app in ((["probe"], "shop"), (["devices", "simulate"], "devices")):
+            self.assertIn(f"needs the application {app}", self.bv(*words, "--url", f"http://127.0.0.1:{node.port}", exit_code=1))
 
     def test_the_key_file_must_be_that_of_the_data(self) -> None:
         node = choose(Checked.at(self.folder, {"BV_CLUSTER_SHARDS": 2}), "")

@@ -30,6 +30,19 @@ TEST_CASE("s3 retention: the backups of an emptied node do not replace those of 
   CHECK(expired_backups(backups, {.keep = 1}, on_day(3)) == backup_names{"2"});
 }
 
+TEST_CASE("s3 retention: an old primary's backups neither delete nor displace those of a later epoch") {
+  std::vector<stored_backup> backups;
+  for (int day = 1; day <= 6; ++day) {
+    auto& backup = backups.emplace_back(backup_of_day(day, 10));
+    backup.epoch = day <= 2 ? 7 : 0;
+    backup.region = day <= 2 ? "west" : "east";
+  }
+  CHECK(expired_backups(backups, {.keep = 3, .epoch = 0}, on_day(6)) == backup_names{"3"});
+  CHECK(expired_backups(backups, {.keep = 3, .epoch = 7}, on_day(6)) == backup_names{"5", "4", "3"});
+  CHECK(is_superseded(backups.back(), backups));
+  CHECK_FALSE(is_superseded(backups.front(), backups));
+}
+
 TEST_CASE("s3 retention: a backup that is dated in the future displaces no other") {
   const std::vector backups{backup_of_day(1, 10), backup_of_day(2, 10), backup_of_day(9, 10)};
   CHECK(expired_backups(backups, {.keep = 1}, on_day(2)) == backup_names{"1"});

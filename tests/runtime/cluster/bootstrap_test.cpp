@@ -238,6 +238,13 @@ TEST_CASE("bootstrap: a config that contradicts the cluster is refused") {
   CHECK(world.refusal() == "cluster_mismatch");
 }
 
+TEST_CASE("bootstrap: a node joins a cluster that was founded with other replicas") {
+  bootstrap_world world(4, 0);
+  world.charter_comes(test::charter_of(test::three_nodes, 1), true);
+  REQUIRE(world.begins.outcome().has_value());
+  CHECK(world.begins.outcome()->has_value());
+}
+
 TEST_CASE("bootstrap: two nodes of one name don't found together") {
   bootstrap_world world(1);
   CHECK(world.begins.admit(test::hello_of(1)).has_value());

@@ -8,6 +8,7 @@
 #include <set>
 
 #include "include/bitvelocity/testing.hpp"
+#include "runtime/cluster/features.hpp"
 #include "runtime/cluster/placement.hpp"
 #include "runtime/random.hpp"
 
@@ -44,6 +45,11 @@ struct cluster {
     state seen;
     REQUIRE(contract::decode(type->encode(*held), seen));
     return seen;
+  }
+  void upgrade_all() {
+    for (const auto& member : now().nodes)
+      if (member.feature_level != own_feature_level())
+        REQUIRE(ask(regain{member.id, own_feature_level(), member.address}).has_value());
   }
   /// One shard, drawn, is as it is to be. False if all are.
   bool settle_one(runtime::random_source& lots) {
@@ -248,6 +254,29 @@ TEST_CASE("members: what is settled is settled for the wish that it was told of"
   CHECK(world.ask(settle{9, 0})->empty());
 }
 
+TEST_CASE("members: a change of replicas needs upgraded nodes, enough of them, and a confirmed decrease") {
+  cluster world(founding(4, 4, 3));
+  CHECK(world.ask(set_replicas{3, false})->empty());
+  CHECK(world.ask(set_replicas{4, false}).error().code == "cluster_upgrading");
+  world.upgrade_all();
+  CHECK(world.ask(set_replicas{5, false}).error().code == "too_few_nodes");
+  CHECK(world.ask(set_replicas{1, false}).error().code == "fewer_replicas");
+  REQUIRE(world.ask(members::remove{"n4", false}).has_value());
+  CHECK(world.ask(set_replicas{4, false}).error().code == "too_few_nodes");
+}
+
+TEST_CASE("members: a change of replicas reaches every shard, a few at a time") {
+  runtime::random_source lots(1);
+  cluster world(founding(5, 16, 3));
+  world.upgrade_all();
+  for (const auto replicas : std::vector<std::uint16_t>{5, 1, 3}) {
+    REQUIRE(world.ask(set_replicas{replicas, true}).has_value());
+    CHECK(unsettled(world.now()) == moves_at_once);
+    world.come_to_rest(lots);
+    for (const auto& shard : world.now().shards) CHECK(shard.voters.size() == replicas);
+  }
+}
+
 TEST_CASE("members: whatever operators do, and whatever fails, votes come to rest where they should be") {
   for (std::uint64_t seed = 1; seed <= 200; ++seed) {
     CAPTURE(seed);
@@ -259,7 +288,7 @@ TEST_CASE("members: whatever operators do, and whatever fails, votes come to res
     for (int step = 0; step < 60; ++step) {
       const auto before = world.now();
       const auto& some = before.nodes[lots.below(before.nodes.size())];
-      switch (lots.below(9)) {
+      switch (lots.below(10)) {
         case 0: (void)world.ask(join{who(++last_id)}); break;
         case 1: (void)world.ask(drain{some.name}); break;
         case 2: (void)world.ask(resume{some.name}); break;
@@ -268,6 +297,10 @@ TEST_CASE("members: whatever operators do, and whatever fails, votes come to res
         case 5: (void)world.ask(lose{some.id}); break;
         case 6: (void)world.ask(regain{some.id, 1, some.address}); break;
         case 7: (void)world.ask(rebalance{}); break;
+        case 8:
+          world.upgrade_all();
+          (void)world.ask(set_replicas{static_cast<std::uint16_t>(1 + lots.below(5)), true});
+          break;
         default: world.settle_one(lots); break;
       }
       check_sound(world.now());

@@ -64,7 +64,8 @@ struct kept_group {
                                           .group = [&server]() -> replication::raft_group& { return *server.group; },
                                           .permits = permits,
                                           .settle = [this](std::uint32_t revision) { settled = revision; },
-                                          .failed = [](const error&) {}});
+                                          .failed = [](const error&) {},
+                                          .reaches = [this](node_id peer) { return groups.at(peer.value).up(); }});
       keeper->on_wish(wished);
     }
     keeper->tick(server.leads(), server.now_ms());
@@ -105,6 +106,27 @@ TEST_CASE("replica reconciler: a leader that is to go leads until another does")
   CHECK_FALSE(world.groups.run_until([&] { return world.is_so(); }, 3s));
   REQUIRE(change(world.groups,
                  [&](auto& group, auto done) { group.transfer(server_id{others.front()}, std::move(done)); }));
+  CHECK(world.groups.run_until([&] { return world.is_so(); }, 10s));
+  replication::sound(world.groups);
+}
+
+TEST_CASE("replica reconciler: waits with a change whose voters would have no reachable quorum") {
+  kept_group world(11);
+  REQUIRE(world.groups.await_agreement());
+  const auto leader = world.groups.leader()->id.value;
+  auto& down = follower_of(world.groups);
+  const auto third = 1 + 2 + 3 - leader - down.id.value;
+  SUBCASE("from three voters") {}
+  SUBCASE("from one voter") {
+    world.wish({leader}, {down.id.value, third});
+    REQUIRE(world.groups.run_until([&] { return world.is_so(); }, 10s));
+  }
+  down.crash();
+  world.wish({leader, down.id.value}, {third});
+  world.groups.run_for(3s);
+  write(world.groups, 5);
+  CHECK(world.groups.run_until([&] { return world.groups.acknowledged == 5; }, 1s));
+  down.start();
   CHECK(world.groups.run_until([&] { return world.is_so(); }, 10s));
   replication::sound(world.groups);
 }

@@ -29,7 +29,7 @@ struct sight_world {
   membership members{test::charter_of(test::three_nodes, 3), {}};
   shard_links links{test::hello_of(1, 1), members, net, time, notes};
   cluster_sight::standings shards;
-  const cluster_sight sees{time, members, links, shards};
+  const cluster_sight sees{time, members, links, shards, std::chrono::milliseconds{300}};
 };
 
 }  // namespace

@@ -45,6 +45,20 @@ TEST_CASE(
   sound(world);
 }
 
+TEST_CASE("resting group: a pause of the leader below a long election timeout causes no election") {
+  auto conditions = idle_group(1);
+  conditions.group.consensus.election_timeout_ms = 1000;
+  cluster world(conditions);
+  fall_asleep(world);
+  const auto term = world.leader()->group->term();
+  for (const auto& server : world.servers)
+    if (!server->leads()) server->group->doubt_leader(200);
+  world.run_for(10s);
+  REQUIRE(world.leader() != nullptr);
+  CHECK(world.leader()->group->term() == term);
+  CHECK(all_rest(world));
+}
+
 TEST_CASE("resting group: a read makes sure of a majority first") {
   cluster world(idle_group(2));
   fall_asleep(world);

@@ -307,6 +307,31 @@ TEST_CASE("group: a leader whose disk stalls is replaced only if the others can 
   sound(world);
 }
 
+TEST_CASE("group: a leader whose disk stalls on a configuration is replaced if the others form a quorum") {
+  cluster world({.seed = 31, .group = quick_group()});
+  world.found(3);
+  REQUIRE(world.await_agreement());
+  auto& stalled = *world.leader();
+  auto& follower = follower_of(world);
+  const auto ignore = [](const result<void>&) {};
+  stalled.disk_stuck = true;
+  SUBCASE("a server is added") { stalled.group->add_learner(server_id{4}, ignore); }
+  SUBCASE("a voter is demoted") { stalled.group->demote(follower.id, ignore); }
+  SUBCASE("a voter is down") {
+    follower.crash();
+    stalled.group->demote(follower.id, ignore);
+  }
+  world.run_for(4900ms);
+  CHECK(stalled.leads());
+  world.run_for(2s);
+  REQUIRE(world.leader() != nullptr);
+  CHECK(stalled.leads() == !follower.up());
+  stalled.disk_stuck = false;
+  if (!follower.up()) follower.start();
+  CHECK(world.await_agreement());
+  sound(world);
+}
+
 TEST_CASE("group: while a conflict waits to be cut nothing more is taken") {
   cluster world({.seed = 43, .group = quick_group()});
   world.passes = [](const message&) { return false; };

@@ -33,7 +33,7 @@ const std::set<std::string_view> invariants{
     "days_close_once", "model_rollouts_are_consistent", "experiments_count_once", "fraud_verdicts_hold",
     "model_rollouts_are_consistent",
     // of a run itself, not of a checker
-    "settles", "crashes", "answered", "handlers_succeed"};
+    "settles", "crashes", "answered", "handlers_succeed", "mistakes_reported", "no_false_alarm"};
 
 }  // namespace
 

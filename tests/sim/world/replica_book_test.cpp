@@ -275,4 +275,32 @@ TEST_CASE("replica book: who was away leads when it has what was committed until
   CHECK(of.complaints.front().starts_with("served_when_level: n3 leads a shard, and lacks"));
 }
 
+TEST_CASE("replica book: a rolled-back voter excuses only the loss of a batch whose quorum needed it") {
+  for (const bool is_on_all_nodes : {false, true})
+    for (const std::uint64_t kept : {1U, 2U}) {
+      book_of_three cluster;
+      cluster.lead(1, 1);
+      cluster.commit(batch(1), 1, {1, 2, 3});
+      cluster.commit(batch(2), 2, {1, 2});
+      if (is_on_all_nodes) cluster.book.written(3, first_shard, log_index{2}, batch(2));
+      cluster.book.rolled_back(2, first_shard, log_index{kept}, false);
+      cluster.book.truncated(3, first_shard, log_index{2}, term_number{2});
+      cluster.commit(batch(2, 2, "b"), 2, {3, 2});
+      CHECK(cluster.complaints.empty() == (!is_on_all_nodes && kept == 1));
+    }
+}
+
+TEST_CASE("replica book: the witness of a loss has diverged, and must keep the batch") {
+  book_of_three cluster;
+  cluster.lead(1, 1);
+  cluster.commit(batch(1), 1, {1, 2, 3});
+  cluster.commit(batch(2), 2, {1, 2});
+  cluster.book.rolled_back(2, first_shard, log_index{1}, false);
+  CHECK(cluster.commit(batch(2, 2, "b"), 2, {3, 2}));
+  CHECK(cluster.book.is_diverged(1));
+  CHECK_FALSE(cluster.book.is_diverged(2));
+  cluster.book.truncated(1, first_shard, log_index{2}, term_number{2});
+  CHECK(cluster.complaints == lines{"promises_kept: n1 drops batch 2 of shard 0, which the others have lost"});
+}
+
 }  // namespace sim_world_tests

@@ -98,6 +98,8 @@ struct node {
     now = {};
     disk.start();
   }
+  /// For a test that damages synced writes to imitate unsynced ones, which no inventory would list.
+  void forget_inventory() const { std::filesystem::remove(folder.path + "/inventory"); }
   std::string log() const { return folder.path + "/log"; }
   bool noted(const std::string& part) {
     const std::lock_guard lock(notes_mutex);

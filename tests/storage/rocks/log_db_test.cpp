@@ -112,8 +112,8 @@ TEST_CASE("log: a file that is missing refuses to open") {
     for (const auto& path : files(n.log(), ending)) std::filesystem::remove(path);
     const auto opened = n.open();
     REQUIRE_FALSE(opened);
-    CHECK(opened.error().message.find("No such file or directory") != std::string::npos);
-    CHECK(opened.error().message.find(n.log()) != std::string::npos);
+    CHECK(opened.error().code == "journal_corrupt");
+    CHECK(describe(opened.error()).find(n.log()) != std::string::npos);
   }
 }
 

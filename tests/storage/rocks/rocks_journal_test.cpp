@@ -376,6 +376,7 @@ TEST_CASE("rocks journal: with durability os what is derived is rebuilt if the l
   REQUIRE(n.now.derived->find(node::shard, cart)->has_value());
   n.kill();
   spill(path, whole.substr(0, whole.size() - 10));
+  n.forget_inventory();
   n.must_open();
   CHECK(n.noted("ahead of the log"));
   n.check_log(8);
@@ -388,6 +389,7 @@ TEST_CASE("rocks journal: with durability os what is derived is rebuilt if the l
   n.kill();
   n.durable = durability::fsync;
   spill(path, whole.substr(0, whole.size() / 2));
+  n.forget_inventory();
   const auto opened = n.open();
   REQUIRE_FALSE(opened);
   CHECK(opened.error().code == "journal_corrupt");

@@ -178,6 +178,7 @@ TEST_CASE("rocks store: a snapshot of what the log has lost is not used") {
   n.now = {};
   std::filesystem::remove_all(n.folder.path + "/log");
   std::filesystem::rename(n.folder.path + "/earlier", n.folder.path + "/log");
+  n.forget_inventory();
   const auto opened = n.open();
   REQUIRE_FALSE(opened);
   CHECK(opened.error().code == "journal_corrupt");

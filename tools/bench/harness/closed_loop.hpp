@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <string>
 #include <vector>
 
 #include "runtime/gateway.hpp"
@@ -16,6 +17,8 @@ struct loop_outcome {
   double cpu_us_per_op = 0;
   double p50_ms = 0, p99_ms = 0;
   std::vector<float> latencies_ms;  ///< of each answer, in any order; of loads over HTTP only
+  std::uint64_t retries = 0;        ///< of loads over HTTP only
+  std::string first_failure;        ///< the response; of loads over HTTP only
   [[nodiscard]] double per_second() const { return static_cast<double>(accepted + rejected) / seconds; }
 };
 

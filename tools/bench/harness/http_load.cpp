@@ -5,6 +5,7 @@
 #include <boost/asio/connect.hpp>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
+#include <boost/asio/steady_timer.hpp>
 #include <boost/asio/write.hpp>
 #include <charconv>
 #include <memory>
@@ -12,6 +13,8 @@
 #include <string_view>
 #include <utility>
 #include <vector>
+
+#include "tools/bench/harness/bench_result.hpp"
 
 namespace bv::bench {
 namespace {
@@ -30,7 +33,8 @@ struct load_state {
 
 class client {
  public:
-  client(asio::io_context& io, load_state& load, std::uint32_t number) : socket_(io), load_(load), number_(number) {}
+  client(asio::io_context& io, load_state& load, std::uint32_t number)
+      : socket_(io), retry_timer_(io), load_(load), number_(number) {}
 
   void connect(std::uint16_t port) {
     socket_.connect({asio::ip::address_v4::loopback(), port});
@@ -39,12 +43,26 @@ class client {
   }
 
  private:
+  static constexpr std::chrono::milliseconds retry_pause{50};
+  static constexpr double retry_seconds_max = 60;
+
   void send() {
     sent_at_ = wall_seconds();
     const bool between_rounds = count_ > 0 && count_ % load_.form.requests_a_round == 0;
     if ((between_rounds && sent_at_ >= load_.until) || load_.failed) return socket_.close();
     request_ = opened_ ? load_.next(number_, count_++) : load_.form.opening;
     if (request_.empty()) return socket_.close();
+    write();
+  }
+
+  void retry() {
+    ++load_.seen.retries;
+    answer_.clear();
+    retry_timer_.expires_after(retry_pause);
+    retry_timer_.async_wait([this](const error_code&) { write(); });
+  }
+
+  void write() {
     asio::async_write(socket_, asio::buffer(request_), [this](const error_code& fault, std::size_t) {
       if (fault) return fail(fault.message());
       receive();
@@ -57,7 +75,9 @@ class client {
       answer_.append(chunk_.data(), size);
       const auto whole = load_.form.first_answer(answer_);
       if (!whole) return receive();
+      if (whole->is_transient && wall_seconds() - sent_at_ < retry_seconds_max) return retry();
       if (std::exchange(opened_, true)) {
+        if (!whole->accepted && load_.seen.failed == 0) load_.seen.first_failure = answer_.substr(0, whole->size_bytes);
         ++(whole->accepted ? load_.seen.accepted : load_.seen.failed);
         load_.latencies_ms.push_back(static_cast<float>((wall_seconds() - sent_at_) * 1e3));
         if (load_.form.on_response)
@@ -75,6 +95,7 @@ class client {
   }
 
   asio::ip::tcp::socket socket_;
+  asio::steady_timer retry_timer_;
   load_state& load_;
   const std::uint32_t number_;
   std::uint64_t count_ = 0;
@@ -108,6 +129,26 @@ wire_form plain_http() {
     if (!size) return std::nullopt;
     return wire_form::answer{*size, answer_class(data) == '2'};
   }};
+}
+
+wire_form retrying_http() {
+  return {[](std::string_view data) {
+    auto response = plain_http().first_answer(data);
+    if (response) response->is_transient = data.starts_with("HTTP/1.1 503") || data.starts_with("HTTP/1.1 504");
+    return response;
+  }};
+}
+
+std::string with_idempotency_key(std::string request, const std::string& key) {
+  request.insert(request.find("\r\n"), "\r\nIdempotency-Key: " + key);
+  return request;
+}
+
+result<void> check_responses(const loop_outcome& outcome) {
+  if (outcome.failed == 0) return {};
+  const auto& response = outcome.first_failure;
+  return check_failed(std::to_string(outcome.failed) + " requests did not return 2xx; the first: " +
+                      response.substr(0, response.find('\r')) + " " + response.substr(response.find("\r\n\r\n") + 4));
 }
 
 std::string http_request(std::string_view line, std::string_view user, std::string_view body, std::string_view type) {

@@ -17,6 +17,7 @@ struct wire_form {
   struct answer {
     std::size_t size_bytes = 0;
     bool accepted = false;
+    bool is_transient = false;  ///< the request is sent again, and its latency includes all attempts
   };
   /// The first answer in `data`; nothing if it is not whole yet.
   std::optional<answer> (*first_answer)(std::string_view data);
@@ -26,6 +27,12 @@ struct wire_form {
   std::function<void(std::uint32_t connection, std::string_view response, float latency_ms)> on_response = {};
 };
 wire_form plain_http();
+/// Retries after 503 and 504, as the client of a cluster must during an election. Commands need with_idempotency_key().
+wire_form retrying_http();
+std::string with_idempotency_key(std::string request, const std::string& key);
+
+/// Error `check_failed`, with the first such response, if any request of an HTTP load has failed.
+result<void> check_responses(const loop_outcome& outcome);
 
 /// Keeps one request going on each of `connections` keep-alive connections, which are spread evenly over `ports` of
 /// 127.0.0.1, for `seconds`, from a thread of its own. `next(connection, count)` makes the text of a connection's

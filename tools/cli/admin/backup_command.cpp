@@ -80,10 +80,21 @@ void print_cut_notice(const storage::restore_plan& plan) {
       "them can be detected; `bv admin restore --consistent` leaves out the last events that are in doubt");
 }
 
+std::string cursor_at_ends(const std::vector<storage::restored_shard>& shards) {
+  runtime::log_cursor end;
+  for (const auto& shard : shards) {
+    end.offsets.push_back(shard.last_offset);
+    end.epoch = std::max(end.epoch, storage::epoch_of(shard.last_term));
+  }
+  return runtime::to_text(end);
+}
+
 result<storage::restore_options> point_of(const restore_command_options& asked) {
   storage::restore_options point;
   point.now = runtime::system_clock().now();
+  point.is_drill = asked.is_drill;
   point.cause_of = delivery_causes(asked.hosted);
+  point.cursor_text = cursor_at_ends;
   if (asked.consistent) point.policy = storage::cut_policy::latest_consistent;
   if (asked.as_is) point.policy = storage::cut_policy::as_is;
   if (!asked.until.empty()) {
@@ -105,29 +116,26 @@ result<void> end_at_cursor(storage::restore_options& point, const std::string& b
 }
 
 json::object plan_summary(const storage::restore_plan& plan) {
-  runtime::log_cursor end;
   json::array shards;
   for (const auto& shard : plan.shards) {
-    end.offsets.push_back(shard.last_offset);
-    end.epoch = std::max(end.epoch, storage::epoch_of(shard.last_term));
     shards.push_back(json::object{{"last", shard.last.value}, {"last_offset", shard.last_offset.value}});
   }
-  return {{"backup", summary_of(plan.backup)},
-          {"events", plan.events()},
-          {"events_left_out", plan.events_left_out()},
-          {"cursor", runtime::to_text(end)},
-          {"shards", std::move(shards)}};
+  return {{"backup", summary_of(plan.backup)},         {"events", plan.events()},
+          {"events_left_out", plan.events_left_out()}, {"cursor", cursor_at_ends(plan.shards)},
+          {"clock_warning", plan.clock_warning},       {"shards", std::move(shards)}};
 }
 
 void print_restored(const restore_command_options& asked, const json::object& said) {
+  if (const auto& warning = said.at("clock_warning").as_string(); !warning.empty())
+    std::fprintf(stderr, "warning: %s\n", warning.c_str());
   if (asked.json) return print_json(said);
   std::printf("backup: %s\n", text_of(said.at("backup").as_object()).c_str());
   std::printf("%s %llu events, %llu left out, through the cursor %s\n",
               asked.verify_only ? "would restore" : "restored", number(said, "events"), number(said, "events_left_out"),
               said.at("cursor").as_string().c_str());
   if (!asked.verify_only)
-    std::printf("start the node with BV_NODE_DATA_DIR=%s: it rebuilds the derived store, then serves\n",
-                asked.data_dir.c_str());
+    std::printf("start the node with %sBV_NODE_DATA_DIR=%s: it rebuilds the derived store, then serves\n",
+                asked.is_drill ? "--drill and " : "", asked.data_dir.c_str());
 }
 
 }  // namespace
@@ -156,7 +164,7 @@ int run_backup_command(const backup_command_options& options) {
     print_json(*said);
   else
     std::printf("backup in %s: %s%s\n", said->at("folder").as_string().c_str(), text_of(*said).c_str(),
-                options.as_is ? "; local data only, other nodes may have newer events" : "");
+                options.as_is || said->contains("as_is") ? "; local data only, other nodes may have newer events" : "");
   if (const auto* const reason = said->if_contains("retention_error"))
     std::fprintf(stderr, "bv admin backup: cannot delete old backups: %s\n", reason->as_string().c_str());
   return exit_done;

@@ -19,10 +19,11 @@ struct restore_command_options {
   domain_list hosted;  ///< by the program that is to read it
   node_place node;     ///< its config says how to reach S3
   std::string from, data_dir;
-  std::string through;              ///< a cursor of the event log; empty: all
-  std::string until;                ///< RFC 3339; empty: all
-  bool consistent = false;          ///< restore the latest consistent cut of an inconsistent backup
-  bool as_is = false;               ///< restore everything, consistent or not
+  std::string through;      ///< a cursor of the event log; empty: all
+  std::string until;        ///< RFC 3339; empty: all
+  bool consistent = false;  ///< restore the latest consistent cut of an inconsistent backup
+  bool as_is = false;       ///< restore everything, consistent or not
+  bool is_drill = false;
   bool verify_only = false;         ///< write nothing: then no data_dir is needed
   std::string encryption_key_file;  ///< of an encrypted backup
   bool json = false;

@@ -32,13 +32,17 @@ result<json::object> ask_cluster(const node_place& where, const std::string& ope
                                  std::chrono::seconds at_most) {
   BV_ASSIGN(const auto data_dir, data_dir_of(where));
   auto said = ask_node(data_dir, operation, arguments, progress, at_most);
-  if (!said && said.error().code == "no_such_operation")
-    return failure(error_kind::conflict, "not_in_a_cluster", "the node is not in a cluster: its config has no seeds");
-  return said;
+  if (said || said.error().code != "no_such_operation") return said;
+  if (operation != "cluster" && ask_node(data_dir, "cluster", {}, progress, report_within))
+    return failure(error_kind::conflict, "cluster_upgrading",
+                   "the node's version lacks this command: upgrade all nodes");
+  return failure(error_kind::conflict, "not_in_a_cluster", "the node is not in a cluster: its config has no seeds");
 }
 
 /// What is wrong, a line each. A node of an earlier version does not say.
 void print_problems(const json::object& said) {
+  if (const auto* const warnings = said.if_contains("warnings"))
+    for (const auto& warning : warnings->as_array()) std::printf("warning: %s\n", warning.as_string().c_str());
   if (const auto* const problems = said.if_contains("problems"))
     for (const auto& one : problems->as_array()) std::printf("%s\n", one.as_string().c_str());
 }
@@ -68,6 +72,7 @@ void print_nodes(const json::object& said) {
     rows.push_back({text_at(each.as_object(), "name"), text_at(each.as_object(), "address"), "waiting to join", "", "",
                     "", "", "", ""});
   print_table(rows);
+  std::printf("replicas: %s\n", number_at(said, "replicas").c_str());
   std::printf("%s of %zu shards are settled%s\n", number_at(said, "settled").c_str(),
               said.at("shards").as_array().size(),
               said.at("balancing").as_bool() ? "; rebalancing voters and leaders" : "");
@@ -117,6 +122,7 @@ json::object arguments_of(const cluster_change_options& options) {
   if (!options.with.empty()) all["with"] = options.with;
   if (options.alive) all["alive"] = true;
   if (options.shard >= 0) all["shard"] = options.shard;
+  if (options.replicas > 0) all["count"] = options.replicas;
   if (options.fewer_replicas) all["fewer_replicas"] = true;
   return all;
 }

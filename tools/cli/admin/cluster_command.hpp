@@ -14,9 +14,10 @@ int run_shards_command(const question_options& options);
 
 struct cluster_change_options {
   node_place node;
-  std::string operation;  ///< join, replace, drain, resume, remove, rebalance, transfer
+  std::string operation;  ///< join, replace, drain, resume, remove, rebalance, replicas, transfer
   std::string name, with;
   int shard = -1;
+  int replicas = 0;
   bool fewer_replicas = false, alive = false;
   bool wait = true;
   bool json = false;

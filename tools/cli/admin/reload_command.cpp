@@ -32,7 +32,11 @@ int run_reload_command(const question_options& options) {
   }
   const auto& taken_up = said->at("taken_up").as_array();
   const auto& after_restart = said->at("after_restart").as_array();
-  if (taken_up.empty() && after_restart.empty()) std::printf("the node is already using this config\n");
+  const auto* const warnings = said->if_contains("warnings");
+  if (warnings)
+    for (const auto& warning : warnings->as_array()) std::fprintf(stderr, "warning: %s\n", warning.as_string().c_str());
+  if (taken_up.empty() && after_restart.empty())
+    std::puts(warnings ? "there is no change to apply" : "the node is already using this config");
   print_settings("applied", taken_up);
   print_settings("after a restart", after_restart);
   return exit_done;

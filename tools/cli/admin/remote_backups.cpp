@@ -29,7 +29,7 @@ struct remote_archive {
 
 /// A node's other variables can be invalid without its config file.
 environment s3_variables() {
-  constexpr std::array prefixes{"BV_BACKUP_", "BV_OUTBOUND_", "BV_VAULT_", "BV_AUTH_AUTHORITY"};
+  constexpr std::array prefixes{"BV_BACKUP_", "BV_OUTBOUND_", "BV_VAULT_", "BV_ACCESS_AUTHORITY"};
   auto variables = own_environment();
   std::erase_if(variables, [&](const auto& variable) {
     return std::ranges::none_of(prefixes, [&](const char* prefix) { return variable.first.starts_with(prefix); });
@@ -56,10 +56,23 @@ result<remote_archive> open_remote_archive(const node_place& node, const std::st
 
 /// Prints its URL, and warns if it may be the backup of a node that had already lost its data.
 result<std::string> latest_backup_name(remote_archive& remote) {
-  BV_ASSIGN(const auto newest, remote.backups.newest(runtime::system_clock().now()));
+  BV_ASSIGN(auto newest, remote.backups.newest(runtime::system_clock().now()));
   if (!newest) return failure(error_kind::not_found, "not_a_backup", "there is no complete backup", remote.url);
+  BV_ASSIGN(const auto all, remote.backups.list());
+  auto backups = all;
+  std::erase_if(backups, [&](const s3::stored_backup& backup) {
+    return backup.state != s3::backup_state::complete || s3::is_superseded(backup, all);
+  });
+  if (s3::is_superseded(*newest, all)) {
+    std::fprintf(stderr, "skipping %s/%s: region %s made it after it was replaced as the primary\n", remote.url.c_str(),
+                 newest->name.c_str(), newest->region.c_str());
+    newest = backups.back();  // those of the last epoch remain
+  }
   std::fprintf(stderr, "the latest backup is %s/%s\n", remote.url.c_str(), newest->name.c_str());
-  const auto backups = remote.backups.list().value_or(std::vector<s3::stored_backup>());
+  const auto later = std::ranges::max_element(backups, {}, &s3::stored_backup::epoch);
+  if (later != backups.end() && later->epoch > newest->epoch)
+    std::fprintf(stderr, "warning: %s/%s has a later epoch; compare them with `bv admin backups`\n", remote.url.c_str(),
+                 later->name.c_str());
   const auto largest = std::ranges::max_element(backups, {}, &s3::stored_backup::events);
   if (largest != backups.end() && largest->events > newest->events)
     std::fprintf(stderr, "warning: %s/%s has more events; compare them with `bv admin backups`\n", remote.url.c_str(),
@@ -108,9 +121,11 @@ const char* backup_state_name(s3::backup_state state) {
 void print_backups(const std::string& url, const std::vector<s3::stored_backup>& backups) {
   if (backups.empty()) std::printf("no backups in %s\n", url.c_str());
   for (const auto& backup : backups) {
-    const auto events = backup.state == s3::backup_state::complete ? std::to_string(backup.events) + " events" : "";
+    auto details = backup.state == s3::backup_state::complete ? std::to_string(backup.events) + " events" : "";
+    if (!backup.region.empty()) details += "  region " + backup.region;
+    if (!backup.region.empty() || backup.epoch != 0) details += "  epoch " + std::to_string(backup.epoch);
     std::printf("%s/%s  %-10s  %10s  %s\n", url.c_str(), backup.name.c_str(), backup_state_name(backup.state),
-                size_text(backup.size_bytes).c_str(), events.c_str());
+                size_text(backup.size_bytes).c_str(), details.c_str());
   }
 }
 
@@ -124,6 +139,8 @@ boost::json::object backups_as_json(const std::string& url, const std::vector<s3
     if (backup.state == s3::backup_state::complete) {
       item["created_at"] = to_rfc3339(backup.time);
       item["events"] = backup.events;
+      item["epoch"] = backup.epoch;
+      if (!backup.region.empty()) item["region"] = backup.region;
     }
     items.push_back(std::move(item));
   }

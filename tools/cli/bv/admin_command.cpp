@@ -5,12 +5,17 @@
 
 #include "tools/cli/admin/backup_command.hpp"
 #include "tools/cli/admin/ca_command.hpp"
+#include "tools/cli/admin/clock_command.hpp"
 #include "tools/cli/admin/cluster_command.hpp"
 #include "tools/cli/admin/decrypt_command.hpp"
 #include "tools/cli/admin/flight_command.hpp"
 #include "tools/cli/admin/read_models_command.hpp"
 #include "tools/cli/admin/reload_command.hpp"
 #include "tools/cli/admin/remote_backups.hpp"
+#include "tools/cli/maintenance/accept_loss_command.hpp"
+#include "tools/cli/maintenance/doctor_command.hpp"
+#include "tools/cli/maintenance/log_check_command.hpp"
+#include "tools/cli/maintenance/reencrypt_command.hpp"
 #include "tools/server/node/operations/flight_operation.hpp"
 
 namespace bv::tools {
@@ -100,6 +105,37 @@ void add_read_models(CLI::App& admin, const std::shared_ptr<const node_place>& p
   });
 }
 
+void add_log_check(CLI::App& admin, const std::shared_ptr<const node_place>& place, invocation& call) {
+  const auto options = std::make_shared<log_check_command_options>();
+  auto* check = admin.add_subcommand(
+      "check", "Verify a running node's log and compare it with all members; exit code 1 on a finding");
+  check->fallthrough()
+      ->add_option("--shard", options->shards, "Check only this shard; repeatable")
+      ->check(CLI::Range(0, check_shard_max));
+  check->add_option("--rate-mb", options->rate_mb, "Maximum read rate on each node in MB per second")
+      ->capture_default_str()
+      ->check(CLI::Range(1, check_rate_mb_max));
+  check->add_flag("--json", options->json, "Print the result as JSON");
+  check->callback([options, place, &call] {
+    call.run = [options, place] {
+      options->node = *place;
+      return run_log_check_command(*options);
+    };
+  });
+}
+
+void add_clock(CLI::App& admin, const std::shared_ptr<const node_place>& place, invocation& call) {
+  auto* show = admin.add_subcommand("clock", "Show a node's time and the offsets of its peers; exit code 1 if skewed");
+  const auto* json = show->add_flag("--json")->description("Print the result as JSON");
+  show->fallthrough()->require_subcommand(0, 1);
+  const auto* accept = show->add_subcommand("accept", "Confirm the machine's clock; timers that are then due fire");
+  show->callback([=, &call] {
+    call.run = [place, as_json = json->count() > 0, accepts = accept->parsed()] {
+      return run_clock_command({*place, as_json}, accepts);
+    };
+  });
+}
+
 void add_flight(CLI::App& admin, const std::shared_ptr<const node_place>& place, invocation& call) {
   const auto asked = std::make_shared<flight_options>();
   auto* flight =
@@ -181,6 +217,7 @@ void add_backups(CLI::App& admin, const std::shared_ptr<const node_place>& place
       "--consistent", back->consistent, "If the backup is not a consistent cut, restore its latest consistent cut");
   restore->add_flag("--as-is", back->as_is, "Restore everything, even effects whose causes are missing")
       ->excludes(consistent);
+  restore->add_flag("--drill", back->is_drill, "Mark the directory as a drill, which only `bv node --drill` can start");
   restore->add_flag("--verify-only", back->verify_only, "Report what would be restored, and write nothing");
   restore->add_option("--encryption-key-file", back->encryption_key_file,
                       "The key file of an encrypted backup, as in [storage] encryption_key_file");
@@ -209,14 +246,68 @@ void add_backups(CLI::App& admin, const std::shared_ptr<const node_place>& place
   });
 }
 
+void add_accept_loss(CLI::App& admin, const std::shared_ptr<const node_place>& place, invocation& call) {
+  const auto options = std::make_shared<accept_loss_options>();
+  auto* accept =
+      admin.add_subcommand("accept-loss", "Let a stopped node continue with what remains of its log")->fallthrough();
+  accept->add_flag("--detach", options->detaches, "Permanently separate the data from its cluster and region");
+  accept->add_option("--encryption-key-file", options->encryption_key_file, "As in [storage] encryption_key_file");
+  accept->add_flag("--json", options->json, "Print the result as JSON");
+  accept->callback([options, place, &call] {
+    call.run = [options, place] {
+      options->node = *place;
+      return run_accept_loss_command(*options);
+    };
+  });
+}
+
 void add_decrypt(CLI::App& admin, invocation& call) {
   const auto file = std::make_shared<std::string>(), key_file = std::make_shared<std::string>();
   const auto access_key_file = std::make_shared<std::string>();
-  auto* decrypt = admin.add_subcommand("decrypt", "Print an export that is encrypted at rest or has personal fields");
-  decrypt->add_option("file", *file, "The file, such as region/lost-EPOCH.jsonl.encrypted")->required();
+  auto* decrypt = admin.add_subcommand("decrypt", "Print an encrypted mail file or export");
+  decrypt->add_option("file", *file, "The file, such as mail/NAME.eml.encrypted or region/lost-EPOCH.jsonl.encrypted")
+      ->required();
   decrypt->add_option("--encryption-key-file", *key_file, "As in [storage] encryption_key_file");
   decrypt->add_option("--access-key-file", *access_key_file, "As in [access] key_file; decrypts the personal fields");
   decrypt->callback([=, &call] { call.run = [=] { return run_decrypt_command(*file, *key_file, *access_key_file); }; });
+}
+
+void add_reencrypt(CLI::App& admin, const std::shared_ptr<const node_place>& place, invocation& call) {
+  const auto options = std::make_shared<reencrypt_options>();
+  auto* command = admin.add_subcommand(
+      "reencrypt", "Re-encrypt a running or stopped node's files with its first key; exit code 1 if other keys remain");
+  command->fallthrough()->add_flag("--check", options->only_check,
+                                   "Only list the keys in use; --data-dir may also be a backup");
+  command->add_option("--encryption-key-file", options->encryption_key_file,
+                      "As in [storage] encryption_key_file; needed with --data-dir if no node is running");
+  command->add_option("--rate-mb", options->rate_mb, "Maximum read rate in MB per second")
+      ->check(CLI::Range(1, 1'000'000));
+  command->add_flag("--json", options->json, "Print the result as JSON");
+  command->callback([options, place, &call] {
+    options->node = *place;
+    call.run = [options] { return run_reencrypt_command(*options); };
+  });
+}
+
+void add_doctor(CLI::App& admin, const std::shared_ptr<const node_place>& place, invocation& call) {
+  const auto options = std::make_shared<doctor_options>();
+  auto* command = admin.add_subcommand(
+      "doctor", "List what endangers a running node or cluster, with remedies; exit code 1 if there is a finding");
+  const auto add_limit = [command](const char* name, std::int64_t& limit, const char* about) {
+    command->add_option(name, limit, about)
+        ->check(CLI::Range(std::int64_t{1}, doctor::limit_max))
+        ->capture_default_str();
+  };
+  add_limit("--backup-hours", options->limits.backup_hours, "Report if the newest backup is older than this");
+  add_limit("--certificate-days", options->limits.certificate_days, "Report certificates that expire within this time");
+  add_limit("--disk-days", options->limits.disk_days, "Report disks that will be full within this time");
+  command->add_option("--ignore", options->ignored_codes,
+                      "A finding's code that does not cause exit code 1; repeatable");
+  command->fallthrough()->add_flag("--json", options->json, "Print the result as JSON");
+  command->callback([options, place, &call] {
+    options->node = *place;
+    call.run = [options] { return run_doctor_command(*options); };
+  });
 }
 
 void add_cluster(CLI::App& admin, const std::shared_ptr<const node_place>& place, invocation& call) {
@@ -254,6 +345,11 @@ void add_cluster(CLI::App& admin, const std::shared_ptr<const node_place>& place
   add_named("remove", "Permanently remove a node")
       ->add_flag("--fewer-replicas", asked->fewer_replicas, "Proceed even if too few nodes remain for all replicas");
   add_change("rebalance", "Distribute voters and leaders evenly, a few shards at a time");
+  auto* replicas = add_change("replicas", "Change the number of voters per shard, a few shards at a time");
+  replicas->add_option("count", asked->replicas, "Voters per shard; 3 tolerate one failure, and 5 tolerate two")
+      ->required()
+      ->check(CLI::Range(1, 7));
+  replicas->add_flag("--fewer-replicas", asked->fewer_replicas, "Confirm a decrease");
   auto* transfer = add_change("transfer", "Transfer a shard's leadership to another voter");
   transfer->add_option("shard", asked->shard, "The shard number")->required()->check(CLI::Range(0, 1023));
   transfer->add_option("node", asked->name, "The node's name: [node] id in its config")->required();
@@ -268,10 +364,15 @@ void add_admin_commands(CLI::App& app, invocation& call) {
   add_ca(*admin, call);
   const auto place = add_place(*admin, call.of);
   add_question(*admin, place, call, "reload", "Reload a running node's config", run_reload_command);
+  add_clock(*admin, place, call);
   add_flight(*admin, place, call);
+  add_log_check(*admin, place, call);
   add_read_models(*admin, place, call);
   add_backups(*admin, place, call);
+  add_accept_loss(*admin, place, call);
   add_decrypt(*admin, call);
+  add_reencrypt(*admin, place, call);
+  add_doctor(*admin, place, call);
   add_cluster(*admin, place, call);
 }
 

@@ -38,6 +38,16 @@ void add_node(CLI::App& app, invocation& call) {
   auto* node = app.add_subcommand("node", "Run a node until SIGTERM or SIGINT");
   node->add_option("--config", asked->config_file, "Config file (TOML); default: the embedded config");
   node->add_flag("--check", asked->check_only, "Validate the config, report every problem, and exit");
+  auto* const drill =
+      node->add_flag("--drill", asked->is_drill,
+                     "Run a directory from `bv admin restore --drill` alone, without outgoing connections");
+  node->add_option("--drill-allow", asked->drill_allows,
+                   "HOST:PORT or socket path of an HTTP server that the drill may call, such as Vault; repeatable")
+      ->needs(drill)
+      ->check([](const std::string& address) -> std::string {
+        const bool is_url = address.find("://") != std::string::npos || address.starts_with("unix:");
+        return is_url || address.find_first_of(":/") == std::string::npos ? "expected HOST:PORT or a path" : "";
+      });
   node->callback([asked, &call] { call.run = [asked] { return run_node_command(*asked); }; });
 }
 

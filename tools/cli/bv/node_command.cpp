@@ -13,6 +13,7 @@
 #include "protocols/command_line/exit_codes.hpp"
 #include "protocols/command_line/print_error.hpp"
 #include "protocols/http/settings.hpp"
+#include "protocols/local/isolation.hpp"
 #include "protocols/s3/settings.hpp"
 #include "protocols/tracing/settings.hpp"
 #include "sagas/engine/engine.hpp"
@@ -22,6 +23,7 @@
 #include "tools/server/node/config/connector_checks.hpp"
 #include "tools/server/node/config/own_environment.hpp"
 #include "tools/server/node/config/settings.hpp"
+#include "tools/server/node/data_folder/drill.hpp"
 #include "tools/server/node/data_folder/exposure.hpp"
 #include "tools/server/node/open_files.hpp"
 #include "tools/server/node/running_node.hpp"
@@ -75,6 +77,7 @@ class taken_signals {
       if (is_wanted) node.reload();
       if (node.wants_restart()) return {.signal = {}, .needs = remedy::start_again, .role_changed = true};
       const auto ready = node.ready();
+      if (ready) node.check_replicas();
       const auto now = std::chrono::steady_clock::now();
       report.look(ready, probe_of(node), now);
       if (const auto what = care.look(ready, now); what != remedy::none) return {{}, what};
@@ -197,7 +200,7 @@ int run(node_config config, const program& runs, const taken_signals& signals, l
 }  // namespace
 
 int run_node_command(const node_command_options& options) {
-  const auto config = load_config(options.config_file, own_environment(), options.runs);
+  auto config = load_config(options.config_file, own_environment(), options.runs);
   if (!config) {
     print_problem(to_text(config.error()));
     return exit_usage;
@@ -208,7 +211,16 @@ int run_node_command(const node_command_options& options) {
       print_problem(to_text(problems));
       return exit_usage;
     }
+  if (options.is_drill) adapt_to_drill(*config);
+  const auto prepare_drill = [&]() -> result<void> {
+    BV_TRY(check_drill_folder(config->node.data_dir, options.is_drill));
+    return options.is_drill ? local::isolate_process(options.drill_allows) : result<void>();
+  };
   if (options.check_only) {
+    if (const auto prepared = prepare_drill(); !prepared) {
+      print_problem(to_text(config_problems{prepared.error()}));
+      return exit_usage;
+    }
     if (const auto problems = check_files(*config, runs); !problems.empty()) {
       print_problem(to_text(problems));
       return exit_usage;
@@ -234,11 +246,16 @@ int run_node_command(const node_command_options& options) {
   }
 
   taken_signals signals;
+  const auto prepared = prepare_drill();  // its thread inherits the signal mask, and all later ones the isolation
   service_report report(own_service_manager());
   raise_limit_of_open_files();
   logger log(config->log.level, config->log.format, stderr);
   log.write(log_level::info, "node", "starting",
             {{"id", config->node.id}, {"version", BV_VERSION}, {"data_dir", config->node.data_dir}});
+  if (!prepared) return fail(log, report, prepared.error());
+  if (options.is_drill)
+    log.write(log_level::warning, "node",
+              "this is a drill: outgoing connections fail, and [cluster] seeds, [region] and [backup] have no effect");
   warn_if_files_are_few(*config, runs, log);
   return run(*config, runs, signals, log, report);
 }

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "tools/server/node/config/program.hpp"
 
@@ -10,6 +11,8 @@ struct node_command_options {
   program runs;
   std::string config_file;  ///< empty: the embedded default
   bool check_only = false;
+  bool is_drill = false;
+  std::vector<std::string> drill_allows = {};  ///< see local::may_connect()
 };
 
 /// `bv node`: runs a node until SIGTERM or SIGINT. Call it on the main thread, before there are others: it takes

@@ -70,6 +70,7 @@ void add_schedule_commands(CLI::App& app, invocation& call) {
   add_with_id("pause", "Stop starting runs", run_schedules_pause)
       ->add_option("--reason", options->reason, "A reason to show with the schedule");
   add_with_id("resume", "Continue with the next time; times during the pause are not run", run_schedules_resume);
+  add_with_id("reset", "Plan the next times from now, after a clock was ahead", run_schedules_reset);
   auto* trigger = add_with_id("trigger", "Start an additional run now", run_schedules_trigger);
   trigger->add_option("--at", options->time, "The scheduled time that the run is given, in RFC 3339; default: now");
   add_idempotency_key(*trigger, options->command_id);

@@ -139,6 +139,12 @@ result<void> run_schedules_resume(rpc::node_client& node, const schedule_options
   return ask_schedule(node, options, "resume", {}, how);
 }
 
+/// Both commands reset a schedule, so this sends the one that changes nothing else.
+result<void> run_schedules_reset(rpc::node_client& node, const schedule_options& options, const client_manner& how) {
+  BV_ASSIGN(const auto state, read_schedule(node, options, how));
+  return state.paused ? run_schedules_pause(node, options, how) : run_schedules_resume(node, options, how);
+}
+
 result<void> run_schedules_delete(rpc::node_client& node, const schedule_options& options, const client_manner& how) {
   return ask_schedule(node, options, "remove", {}, how);
 }

@@ -25,6 +25,7 @@ result<void> run_schedules_show(rpc::node_client& node, const schedule_options& 
 result<void> run_schedules_set(rpc::node_client& node, const schedule_options& options, const client_manner& how);
 result<void> run_schedules_pause(rpc::node_client& node, const schedule_options& options, const client_manner& how);
 result<void> run_schedules_resume(rpc::node_client& node, const schedule_options& options, const client_manner& how);
+result<void> run_schedules_reset(rpc::node_client& node, const schedule_options& options, const client_manner& how);
 result<void> run_schedules_delete(rpc::node_client& node, const schedule_options& options, const client_manner& how);
 /// Prints the run's ID, or that it is queued. Error `schedule_run_not_started` if it is skipped or fails to start.
 result<void> run_schedules_trigger(rpc::node_client& node, const schedule_options& options, const client_manner& how);

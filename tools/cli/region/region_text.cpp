@@ -16,6 +16,7 @@ const boost::json::array& region_list(const boost::json::object& object, std::st
 }
 
 std::string region_node_state(const boost::json::value& node) {
+  if (region_field(node, "/missing") == "true") return "missing";
   if (region_field(node, "/silent") == "true") return "silent";
   if (region_field(node, "/role") == "follower") return region_field(node, "/followState");
   return region_field(node, "/ready") == "true" ? "ready" : "not_ready";
@@ -58,13 +59,18 @@ std::vector<std::string> region_problems(const boost::json::object& status) {
   for (const auto& node : region_list(status, "nodes")) {
     const auto name = region_field(node, "/name"), state = region_node_state(node);
     const auto reason = region_field(node, "/followProblem/message");
-    reaches_other = reaches_other || (region_field(node, "/region") != own_region && state != "silent");
-    if (region_field(node, "/role") == "fenced")
+    reaches_other =
+        reaches_other || (region_field(node, "/region") != own_region && region_field(node, "/silent") != "true");
+    if (state == "missing")
+      problems.push_back(name + " is missing: it is down, or this node cannot reach it");
+    else if (region_field(node, "/role") == "fenced")
       problems.push_back(name + " is fenced: it rejects writes until a switch or `bv region rejoin` has finished");
     else if (state != "ready" && state != "following")
       problems.push_back(fmt::format("{} is in the state {}{}{}", name, state, reason.empty() ? "" : ": ", reason));
   }
   if (!reaches_other) problems.emplace_back("no node of the other region is reachable");
+  if (const auto obstacle = region_field(status, "/promotionObstacle/message"); !obstacle.empty())
+    problems.push_back("the follower cannot be promoted: " + obstacle);
   for (const auto& link : region_list(status, "rejected")) {
     const auto name = region_field(link, "/name");
     problems.push_back(fmt::format("the link to {} was rejected: {} ({})", name.empty() ? "a node" : name,

@@ -6,6 +6,7 @@
 #include <boost/json.hpp>
 #include <cstdio>
 #include <filesystem>
+#include <map>
 #include <optional>
 #include <thread>
 
@@ -58,6 +59,11 @@ void print_verdict(const sim::scenario& of, const sim::seed_outcome& outcome, bo
                            {"journal_writes", outcome.journal_writes},
                            {"commands_accepted", outcome.commands_accepted},
                            {"sagas_ended", outcome.sagas_ended}};
+  if (!outcome.mistakes.empty()) {
+    line["mistakes"] = boost::json::value_from(outcome.mistakes);
+    line["reports"] = boost::json::value_from(outcome.reports);
+    line["records_lost"] = outcome.records_lost;
+  }
   if (!outcome.warning.empty()) line["warning"] = outcome.warning;
   std::printf("%s\n", boost::json::serialize(line).c_str());
   std::fflush(stdout);
@@ -104,6 +110,9 @@ class tally {
   void add(const sim::scenario& of, const sim::seed_outcome& outcome) {
     ++seeds_;
     runs_ += outcome.runs;
+    for (const auto& name : outcome.mistakes) ++seeds_with_["the mistake " + name];
+    for (const auto& code : outcome.reports) ++seeds_with_["the report " + code];
+    if (outcome.records_lost > 0) ++seeds_with_["records that a rolled-back voter lost"];
     cpu_seconds_ += outcome.cpu_seconds;
     virtual_seconds_ += static_cast<double>(outcome.virtual_time.count()) / 1e9;
     if (is_surprise(of, outcome)) ++unexpected_;
@@ -112,12 +121,14 @@ class tally {
   void print() const {
     std::printf("%lu seeds, %lu runs, %lu unexpected; %.0f virtual seconds in %.1f CPU seconds\n", seeds_, runs_,
                 unexpected_, virtual_seconds_, cpu_seconds_);
+    for (const auto& [what, count] : seeds_with_) std::printf("%6lu with %s\n", count, what.c_str());
   }
   [[nodiscard]] std::uint64_t unexpected() const { return unexpected_; }
 
  private:
   const std::uint64_t planned_;
   const bool watched_;
+  std::map<std::string, std::uint64_t> seeds_with_;
   std::uint64_t seeds_ = 0, runs_ = 0, unexpected_ = 0;
   double cpu_seconds_ = 0, virtual_seconds_ = 0;
 };

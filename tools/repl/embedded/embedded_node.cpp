@@ -17,6 +17,7 @@
 #include "sagas/engine/resilience/timer.hpp"
 #include "tools/server/lua/defined/lua_files.hpp"
 #include "tools/server/node/config/own_environment.hpp"
+#include "tools/server/node/data_folder/opening.hpp"
 #include "tools/server/node/data_folder/sample_data.hpp"
 #include "tools/server/node/data_folder/temporary_folder.hpp"
 #include "tools/server/node/running_node.hpp"
@@ -242,6 +243,7 @@ result<std::unique_ptr<embedded_node>> embedded_node::start(const embedded_optio
   BV_TRY(take_services(how, config));
   config.of<sagas::mock_options>().approve_percent = 100;  // what a tutorial shows happens every time
   made->log = std::make_unique<tools::logger>(tools::log_level::warning, tools::log_format::text, stderr);
+  BV_TRY(tools::checked_store_options(config));  // definitions are stored before the node starts
   BV_ASSIGN(auto defined, definitions::open(config.node.data_dir));
   BV_ASSIGN(const auto written, read_lua_files(how.lua_files));
   BV_TRY(take_all(defined, written, *how.of.domains));

@@ -7,9 +7,11 @@
 #include "protocols/access/checked_node.hpp"
 #include "protocols/access/keys/signing_keys.hpp"
 #include "runtime/shard_of.hpp"
+#include "storage/offline/inspect_directory.hpp"
 #include "storage/scan/scan_log.hpp"
 #include "tools/server/node/cluster/cluster_start.hpp"
 #include "tools/server/node/data_folder/outbound_checks.hpp"
+#include "tools/server/node/region/region_folder.hpp"
 #include "tools/server/node/region/region_host.hpp"
 
 namespace bv::tools {
@@ -76,8 +78,10 @@ result<void> check_data_folder(const node_config& config, const storage::store_o
     return failure(error_kind::invalid, "data_dir_unusable", nearest.string() + " is not a directory",
                    "[node] data_dir");
   warn_if_unwritable(on_disk.folder, warn);
+  BV_TRY(storage::inspect_directory(on_disk));
   BV_ASSIGN(const auto fingerprint, read_key_fingerprint(config, on_disk, warn));
   BV_ASSIGN(const auto role, check_region_folder(config, on_disk));
+  if (role == runtime::region::role::follower) BV_TRY(check_local_store(on_disk));
   if (config.cluster.wanted()) BV_TRY(check_identity(on_disk.folder));
   if (config.auth.believes()) return {};
   const access::expected_key_file expected{.path = config.of<access::settings>().key_file,

@@ -7,7 +7,7 @@
 namespace bv::tools {
 
 /// Why a start would reject the data directory or `[access] key_file`: the shard count, the encryption, the cluster
-/// identity or the region. It changes no file, and works while a node is running.
+/// identity, the region or lost files. It changes no file, and works while a node is running.
 result<void> check_data_folder(const node_config& config, const storage::store_options& on_disk,
                                const runtime::note_handler& warn);
 

@@ -39,6 +39,7 @@ result<void> running_node::stop() {
   if (parts_->protocols->port("http") != 0 && served && !wants_restart())
     // tidy-allow: sleep: as long as was asked for
     std::this_thread::sleep_for(parts_->config.node.stop_delay);
+  parts_->doctor_facts.stop();
   parts_->protocols->stop();
   if (parts_->door) parts_->door->stop();
   parts_->measured.reset();
@@ -63,6 +64,11 @@ const node_config& running_node::config() const { return parts_->config; }
 void running_node::reload() { static_cast<void>(parts_->reload.run()); }
 
 result<void> running_node::ready() { return parts_->ready->check(); }
+
+void running_node::check_replicas() {
+  if (const auto* const members = parts_->cluster_node().members())
+    parts_->replicas.observe(parts_->config, *members, parts_->log);
+}
 
 result<void> running_node::wait_until_ready(std::chrono::milliseconds at_most) {
   // Recovery has many ends (shards, read models), none of which could wake us when all are there.

@@ -49,6 +49,8 @@ class running_node {
 
   /// Nothing, or why it can't serve yet: what /readyz says.
   result<void> ready();
+  /// Reports a `[cluster] replicas` that is not the cluster's. Call it periodically while the node is ready.
+  void check_replicas();
   /// Blocks until it is ready. Errors: why recovery failed, or `timeout`.
   result<void> wait_until_ready(std::chrono::milliseconds at_most);
   /// Until reactions have dealt with all that was committed, and read models show it. Error `timeout`.

@@ -8,7 +8,9 @@
 #include "tools/server/node/config/connector_checks.hpp"
 #include "tools/server/node/config/region_settings.hpp"
 #include "tools/server/node/data_folder/contract_rollback.hpp"
+#include "tools/server/node/data_folder/opening.hpp"
 #include "tools/server/node/data_folder/temporary_folder.hpp"
+#include "tools/server/node/encryption/key_usage.hpp"
 #include "tools/server/node/folder_check.hpp"
 #include "tools/server/node/running_node_parts.hpp"
 
@@ -42,8 +44,9 @@ node_config isolated_config(node_config config, const std::string& folder) {
 
 result<void> check_stored_data(const node_config& config, const program& loaded, reserved_names& reserved,
                                const runtime::note_handler& warn) {
-  storage::store_options options{.folder = config.node.data_dir, .shards = config.cluster.shards};
-  BV_ASSIGN(options.cipher, storage::file_cipher::read_keys(config.storage.encryption_key_file));
+  BV_ASSIGN(const auto options, checked_store_options(config));
+  BV_TRY(check_encryption_keys(options));
+  warn_of_unknown_addresses(options, warn);
   BV_TRY(check_data_folder(config, options, warn));
   if (is_new_data_dir(config)) return {};
   result<void> scanned;
@@ -88,6 +91,7 @@ config_problems running_node::check(const node_config& config, const program& lo
   };
   reserved_names reserved(*loaded.domains, config.node.data_dir);
   const auto stored = check_stored_data(config, loaded, reserved, warn);
+  for (const auto& warning : stored_replica_warnings(config)) warn({runtime::note_level::warning, warning});
   auto problems = check_connectors(config, loaded, reserved.contracts(), warn);
   for (const auto& checked : {assemble(), stored})
     if (!checked) problems.push_back(checked.error());

@@ -11,14 +11,17 @@
 #include "protocols/edge/worker_pool.hpp"
 #include "protocols/services/http_services.hpp"
 #include "protocols/tracing/settings.hpp"
+#include "runtime/time/clock_supervisor.hpp"
 #include "sagas/engine/application.hpp"
 #include "sagas/engine/resilience/timer.hpp"
 #include "storage/store.hpp"
 #include "tools/server/node/apps/stored_entities.hpp"
 #include "tools/server/node/cluster/cluster_start.hpp"
+#include "tools/server/node/cluster/replica_setting.hpp"
 #include "tools/server/node/data_folder/outbound_checks.hpp"
 #include "tools/server/node/data_folder/run_marker.hpp"
 #include "tools/server/node/data_folder/stored_contracts.hpp"
+#include "tools/server/node/doctor/fact_collector.hpp"
 #include "tools/server/node/operations/backup_operation.hpp"
 #include "tools/server/node/operations/config_reload.hpp"
 #include "tools/server/node/region/region_host.hpp"
@@ -44,10 +47,15 @@ struct running_node::parts {
   app_agreement cluster_apps, region_apps;  ///< a difference between regions is only a warning
   std::optional<run_marker> run;            ///< goes after the store
   runtime::system_clock time;
+  runtime::clock_supervisor supervisor;
   const std::shared_ptr<runtime::flight_recorder> flight = std::make_shared<runtime::flight_recorder>(time);
   const std::shared_ptr<runtime::tracer> tracer = std::make_shared<runtime::tracer>(
       time, tracing::tracer_options_of(config.of<tracing::settings>(), fresh_number()));
   commit_meter commits{*flight};
+  std::mutex lost_files_mutex;
+  std::optional<error> lost_files;                     ///< of the log, while the node runs
+  std::shared_ptr<const storage::file_cipher> cipher;  ///< the store's; null without encryption
+  doctor::fact_collector doctor_facts;                 ///< outlives the links that poll it; stop() ends its thread
   storage::store store;
   runtime::scheduler actors;
   std::unique_ptr<sagas::timer> later;
@@ -55,6 +63,7 @@ struct running_node::parts {
   services::http_services http_services;
   sagas::application hosted;
   cluster_seat seat;  ///< empty if the node is alone
+  replica_watch replicas;
   std::atomic<bool> wants_restart{false};
   std::atomic<bool> has_first_cut{false};  ///< of a follower
   std::unique_ptr<region_host> region;     ///< null without `[region]`
@@ -97,6 +106,8 @@ struct running_node::parts {
   void recovered(result<void> outcome);
   void become_level();
   void expel(const error& why);
+  void start_doctor(const node_config& started_with);
+  std::unique_ptr<admin::operation> make_doctor();
   void make_readiness();
   std::string metrics(edge::metrics_format format);
   [[nodiscard]] std::vector<std::string> warnings() const;

@@ -2,17 +2,24 @@
 #include <utility>
 
 #include "base/version.hpp"
+#include "protocols/local/isolation.hpp"
 #include "runtime/read_models/members_projection.hpp"
 #include "sagas/engine/timeline/timeline.hpp"
+#include "tools/server/node/clock/clock_report.hpp"
+#include "tools/server/node/config/region_settings.hpp"
 #include "tools/server/node/config/settings.hpp"
+#include "tools/server/node/encryption/key_usage.hpp"
 #include "tools/server/node/operations/backup_operation.hpp"
+#include "tools/server/node/operations/check_operation.hpp"
 #include "tools/server/node/operations/cluster_operations.hpp"
 #include "tools/server/node/operations/flight_operation.hpp"
 #include "tools/server/node/operations/read_models_operation.hpp"
+#include "tools/server/node/operations/reencrypt_operation.hpp"
 #include "tools/server/node/operations/region_operation.hpp"
 #include "tools/server/node/operations/reload_operation.hpp"
 #include "tools/server/node/region/region_health.hpp"
 #include "tools/server/node/running_node_parts.hpp"
+#include "tools/server/node/telemetry/integrity_metrics.hpp"
 #include "tools/server/node/telemetry/metrics.hpp"
 
 namespace bv::tools {
@@ -97,6 +104,7 @@ result<void> running_node::parts::open_door() {
 edge::environment running_node::parts::surroundings() {
   edge::environment around;
   around.config = values_of(config);
+  encrypt_mail_files(config, cipher, around.config);
   around.data_dir = config.node.data_dir;
   around.version = BV_VERSION;
   around.tracer = tracer.get();
@@ -119,7 +127,12 @@ std::vector<std::string> running_node::parts::warnings() const {
   for (const auto& client : outbound) std::ranges::copy(client->warnings(), std::back_inserter(codes));
   if (const auto health = check_health(whole); !health) codes.push_back(health.error().code);
   if (cluster_apps.differs() || region_apps.differs()) codes.emplace_back(app_agreement::code);
+  if (const auto* const members = cluster_node().members(); members && replicas_differ(config.cluster, *members->now()))
+    codes.emplace_back("replicas_differ");
+  if (supervisor.is_skewed()) codes.emplace_back("clock_skewed");
   if (protocols) protocols->add_warnings(codes);
+  if (node) add_integrity_warnings(integrity_of(*node, cluster_node()), codes);
+  if (local::is_isolated()) codes.emplace_back("drill");
   if (region) add_region_warnings(region->site().status(), codes);
   if (region && holds_payments(*node, hosted)) codes.emplace_back("payments_held");
   return codes;
@@ -128,18 +141,24 @@ std::vector<std::string> running_node::parts::warnings() const {
 std::unique_ptr<admin::operation> running_node::parts::backup(backup_target target) {
   std::optional<replicated_log> replicated;
   if (seat.links || is_follower()) replicated = replicated_log_of(*node);
-  return make_backup_operation(store, config.node.data_dir, std::move(replicated), time, target);
+  return make_backup_operation(store, config.node.data_dir, std::move(replicated), time, target,
+                               {config.of<region_settings>().name, region && region->is_primary()});
 }
 
 std::vector<std::unique_ptr<admin::operation>> running_node::parts::operations() {
   std::vector<std::unique_ptr<admin::operation>> all;
   all.push_back(make_reload_operation(reload));
   all.push_back(make_flight_operation(*flight));
+  all.push_back(make_clock_operation(supervisor, [this] { return cluster_node().cluster(); }));
+  all.push_back(make_check_operation(*node, config.node.id));
   all.push_back(backup(backup_target::outside_data_dir));
   if (seat.links)
-    for (auto& one : make_cluster_operations(cluster_node(), cluster_apps)) all.push_back(std::move(one));
+    for (auto& one : make_cluster_operations(cluster_node(), cluster_apps, config.cluster))
+      all.push_back(std::move(one));
   if (region) all.push_back(make_region_operation(region->site()));
   all.push_back(make_read_models_operation(node->read_models()));
+  all.push_back(make_reencrypt_operation(config, cipher));
+  all.push_back(make_doctor());
   protocols->offer(all);
   return all;
 }
@@ -150,6 +169,8 @@ std::string running_node::parts::metrics(edge::metrics_format format) {
   const auto serves = ready->check();
   const auto add_others = [this](edge::metrics& page) {
     protocols->measure(page);
+    measure_clock(supervisor.status(), page);
+    measure_integrity(integrity_of(*node, cluster_node()), page);
     if (region) measure_region(region->site().status(), holds_payments(*node, hosted), page);
   };
   return render_metrics({.runtime = seen,

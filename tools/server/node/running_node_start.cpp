@@ -5,14 +5,18 @@
 #include "protocols/edge/ids.hpp"
 #include "protocols/services/settings.hpp"
 #include "sagas/engine/http/callback.hpp"
+#include "storage/rocks/files/directory_check.hpp"
 #include "tools/server/node/apps/app_advice.hpp"
 #include "tools/server/node/apps/app_switch.hpp"
+#include "tools/server/node/clock/jump_file.hpp"
 #include "tools/server/node/config/region_settings.hpp"
 #include "tools/server/node/config/settings.hpp"
 #include "tools/server/node/data_folder/contract_rollback.hpp"
 #include "tools/server/node/data_folder/exposure.hpp"
+#include "tools/server/node/data_folder/opening.hpp"
 #include "tools/server/node/data_folder/outbound_checks.hpp"
 #include "tools/server/node/data_folder/sample_data.hpp"
+#include "tools/server/node/encryption/key_usage.hpp"
 #include "tools/server/node/operations/backup_operation.hpp"
 #include "tools/server/node/region/region_health.hpp"
 #include "tools/server/node/running_node_parts.hpp"
@@ -73,18 +77,6 @@ std::vector<runtime::command_request> sample_data_of(const std::vector<domain>& 
   return commands;
 }
 
-result<storage::store_options> store_options_of(const node_config& config, logger& log) {
-  storage::store_options options;
-  options.folder = config.node.data_dir;
-  options.shards = config.cluster.shards;
-  options.durable = config.storage.durability;
-  BV_ASSIGN(options.cipher, storage::file_cipher::read_keys(config.storage.encryption_key_file));
-  options.opens_corrupt = config.cluster.wanted();
-  options.catches_up = !config.cluster.wanted();
-  options.on_note = [&log](const std::string& line) { log.write(log_level::warning, "storage", line); };
-  return options;
-}
-
 /// Before the domains are loaded, because Lua files are checked against the stored contracts.
 result<void> settle_contracts_after_crash(storage::store_options options) {
   if (!has_unsettled_contracts(options.folder)) return {};
@@ -99,8 +91,9 @@ running_node::parts::parts(const node_config& chosen, program of, logger& to)
     : whole(std::move(of)),
       config(chosen),
       log(to),
-      cluster_apps(*whole.domains, reserved, notes_to(log, "cluster")),
-      region_apps(*whole.domains, reserved, notes_to(log, "region")),
+      cluster_apps(*whole.domains, reserved, notes_to(log, "cluster"), {config, whole, sharing_scope::cluster}),
+      region_apps(*whole.domains, reserved, notes_to(log, "region"), {config, whole, sharing_scope::both_regions}),
+      supervisor(runtime::process_clock(), chosen.node.clock_tolerance, notes_to(log, "clock")),
       actors(chosen.node.threads, [&chosen](auto& system) { configure_networking(chosen, system); }),
       later(sagas::make_thread_timer()),
       outbound(make_outbound_clients(config, whole, time, *later, log)),
@@ -135,6 +128,7 @@ result<void> running_node::parts::open_region(const folder_history& history, std
 /// It may take as long as operators like. Until then health checks are answered all the same.
 result<void> running_node::parts::find_seat(folder_history history, const std::function<bool()>& cancelled) {
   auto of_cluster = config;
+  if (region) of_cluster.of<region_settings>().starts_as_primary = !is_follower();
   if (region) of_cluster.cluster.shards = region->cluster_shards();
   if (is_follower()) history.has_log = false;  // the mirror is not the local cluster's log
   BV_TRY(protocols->wait([this] {
@@ -188,10 +182,14 @@ result<void> running_node::parts::make_node() {
                                 .cluster = {},
                                 .flight = flight};
   options.tracing = tracer;
+  options.supervisor = &supervisor;
   options.handlers_can_change = true;
+  options.scrub_interval = config.storage.scrub_interval;
+  seat.options.group.between_looks_ms = static_cast<std::uint64_t>(config.storage.scrub_interval.count());
   BV_ASSIGN(options.settings, domain_settings(config, whole));
   if (seat.links) {
     seat.options.readiness = [this] { return ready->check().and_then([this] { return check_health(whole); }); };
+    seat.options.facts = [this](std::uint64_t request_id) { return doctor_facts.poll(request_id); };
     seat.options.on_expelled = [this](const error& why) { expel(why); };
     options.cluster = seat.options;
     options.check_type = std::bind_front(&app_agreement::check_type, &cluster_apps);
@@ -225,6 +223,7 @@ void running_node::parts::make_readiness() {
 }
 
 result<void> running_node::parts::health() {
+  if (const std::lock_guard lock(lost_files_mutex); lost_files) return failure(*lost_files);
   if (!region) return node->health();
   BV_TRY(check_region_ready(region->site().status()));
   BV_TRY(node->health());
@@ -285,16 +284,26 @@ running_node::running_node(std::unique_ptr<parts> made) : parts_(std::move(made)
 result<std::unique_ptr<running_node>> running_node::start(const node_config& config, const program& of, logger& log,
                                                           const std::function<bool()>& cancelled,
                                                           std::function<void()> on_restart_wanted) {
-  BV_ASSIGN(auto on_disk, store_options_of(config, log));
+  BV_ASSIGN(auto on_disk, checked_store_options(config));
+  BV_TRY(check_encryption_keys(on_disk));
+  on_disk.on_note = [&log](const std::string& line) { log.write(log_level::warning, "storage", line); };
+  warn_of_unknown_addresses(on_disk, notes_to(log, "cluster"));
   const auto before = look_at_folder(config.node.data_dir);
   const bool is_new = is_new_data_dir(config);
   BV_TRY(settle_contracts_after_crash(on_disk));
   BV_ASSIGN(auto whole, with_loaded_domains(of, config, notes_to(log, "domains")));
   auto made = std::make_unique<parts>(config, std::move(whole), log);
+  made->cipher = on_disk.cipher;
+  keep_jumps_in(config.node.data_dir, made->supervisor, log);
+  on_disk.on_files_lost = [node = made.get()](const error& problem) {
+    const std::lock_guard lock(node->lost_files_mutex);
+    node->lost_files = problem;
+  };
   BV_TRY(made->prepare_region(on_disk));
   on_disk.on_commit = [&commits = made->commits](const storage::commit_stats& seen) { commits.observe(seen); };
   on_disk.on_background = [&commits = made->commits](const storage::background_work& done) { commits.observe(done); };
   BV_ASSIGN(made->store, storage::open_rocks_store(on_disk));
+  BV_TRY(storage::mark_log(on_disk.folder, storage::log_mark::passive, made->is_passive()));
   made->run.emplace(config.node.data_dir, before, log);
   if (const auto& choice = app_choice_of(*made->whole.domains); choice.is_explicit)
     log.write(log_level::info, "node", "hosting applications", {{"apps", to_toml_list(choice.on)}});
@@ -313,6 +322,7 @@ result<std::unique_ptr<running_node>> running_node::start(const node_config& con
   if (!made->region) made->node->start(recovered);
   std::unique_ptr<running_node> running(new running_node(std::move(made)));
   if (const auto& region = running->parts_->region) BV_TRY(region->site().start(recovered));
+  running->parts_->start_doctor(config);
   return running;
 }
 

@@ -73,6 +73,18 @@ std::vector<mutant> shop_mutants() {
 
 std::vector<mutant_hint> shop_mutant_hints() {
   return {
+      {"member-opened-alone", {"mistake_config"}},
+      {"member-name-not-checked", {"mistake_config"}},
+      {"missing-identity-ignored", {"mistake_config"}},
+      {"missing-files-ignored", {"mistake_files"}},
+      {"conflicting-append-accepted", {"mistake_lost_quorum"}},
+      {"quarantine-without-quorum", {"mistake_lost_quorum", "mistake_storm"}},
+      {"quarantine-not-stored", {"mistake_lost_quorum"}},
+      {"rolled-back-follower-not-fed", {"mistake_old_directory"}},
+      {"clock-jump-followed", {"mistake_clock_alone"}},
+      {"boot-clock-trusted", {"mistake_clock"}},
+      {"skewed-node-leads", {"mistake_clock"}},
+      {"second-copy-admitted", {"mistake_second_copy"}},
       {"vote-not-durable", {"leader_crashes", "cluster_storm"}},
       {"term-not-durable", {"leader_crashes", "cluster_storm"}},
       {"new-term-saved-on-io-thread", {"cluster_partitions", "leader_crashes", "cluster_storm"}},

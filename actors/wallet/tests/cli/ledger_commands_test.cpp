@@ -58,6 +58,12 @@ struct counting_house {
 
 }  // namespace
 
+TEST_CASE("bv ledger verify: an empty ledger is reported as such") {
+  counting_house with;
+  REQUIRE(run_ledger_verify(with.node, with.how));
+  CHECK(with.out == "The books balance: the ledger has no accounts yet.\n");
+}
+
 TEST_CASE("bv ledger verify: books that balance are said to") {
   counting_house with;
   with.alice_tops_up(500, 500);

@@ -18,6 +18,7 @@ interface RegionNode {
   self: boolean;
   ready: boolean;
   silent?: boolean;
+  missing?: boolean;
   followState?: string;
   followProblem?: Reason;
   source?: string;
@@ -28,6 +29,7 @@ interface Regions {
   self: RegionNode;
   nodes: RegionNode[];
   rejected?: { name?: string; reason: Reason }[];
+  promotionObstacle?: Reason;
   lastPromotion?: { region: string; planned: boolean; at: string; cut: string };
   operation?: { kind: string; state: string; detail?: string; failure?: Reason };
   lastRejoin?: { at: string; file?: string; lostCommands: number };
@@ -36,17 +38,18 @@ interface Regions {
 
 const statusRequest = { path: "/api/bv/region" };
 
-function stateOf({ role, ready, silent, followState = "" }: RegionNode): [Tone, string] {
-  if (silent) return ["bad", "silent"];
+function stateOf({ role, ready, silent, missing, followState = "" }: RegionNode): [Tone, string] {
+  if (silent) return ["bad", missing ? "missing" : "silent"];
   if (role === "fenced") return ["warn", "read-only"];
   if (role === "primary") return ready ? ["good", "ready"] : ["warn", "not ready"];
   return [followState === "following" ? "good" : ["diverged", "failed"].includes(followState) ? "bad" : "warn", followState.replace("_", " ")];
 }
 
-function Notices({ regions: { self, nodes, rejected = [], operation, outboxPending = 0 } }: { regions: Regions }): JSX.Element {
+function Notices({ regions: { self, nodes, rejected = [], promotionObstacle, operation, outboxPending = 0 } }: { regions: Regions }): JSX.Element {
   return (
     <>
       {!nodes.some((node) => node.region !== self.region && !node.silent) && <p class="notice bad" role="alert">No node of the other region is reachable.</p>}
+      {promotionObstacle && <p class="notice bad anywhere">The follower cannot be promoted: {promotionObstacle.message}</p>}
       {rejected.map(({ name, reason }, at) => <p key={at} class="notice bad anywhere">The link to {name || "a node"} was rejected: {reason.message}</p>)}
       {nodes.map(({ name, followProblem }) => followProblem && <p key={name} class="notice warn anywhere">{name}: {followProblem.message}</p>)}
       {operation?.state === "running" && <p class="notice info">The {operation.kind} is running: {operation.detail}.</p>}

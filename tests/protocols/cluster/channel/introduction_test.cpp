@@ -34,6 +34,14 @@ TEST_CASE("introduction: a hello comes as it was sent") {
   CHECK(*read == someone());
 }
 
+TEST_CASE("introduction: digests of settings are omitted if the hello would be too large") {
+  auto sent = someone();
+  sent.apps.setting_digests.assign(100, 7);
+  CHECK(decode_hello(encode_hello(sent)).value() == sent);
+  sent.apps.reserved_names = {std::string(3500, 'a')};
+  CHECK(decode_hello(encode_hello(sent)).value().apps.setting_digests.empty());
+}
+
 TEST_CASE("introduction: what is no hello, and names that are none, are refused") {
   CHECK(decode_hello("").error().code == "hello_malformed");
   CHECK(decode_hello(std::string(100, '\x7f')).error().code == "hello_malformed");

@@ -57,6 +57,18 @@ TEST_CASE_FIXTURE(six_nodes, "region rules: a promotion's plan has the notices o
   CHECK(plan_operation({operation_kind::promote, true}, now(), notices).value().steps.at(2) == notices[0]);
 }
 
+TEST_CASE_FIXTURE(six_nodes, "region rules: both regions show the missing members, and whether a promotion can work") {
+  SUBCASE("the follower") {}
+  SUBCASE("the primary") { self = "a.east"; }
+  nodes.erase("c.west");
+  CHECK(status_of(now(), {}, true).nodes.at(5).missing);
+  CHECK(status_of(now(), {}, true).promotion_obstacle.code.empty());
+  nodes.at("b.west").closed_ns = 0;
+  CHECK(status_of(now(), {}, true).promotion_obstacle.code == "region_not_following");
+  nodes.erase("b.west");
+  CHECK(status_of(now(), {}, true).promotion_obstacle.code == "no_majority");
+}
+
 TEST_CASE_FIXTURE(six_nodes, "region rules: a switch needs every member of the primary and most of the follower") {
   CHECK(rejection(operation_kind::switch_over).empty());
   nodes.erase("c.west");

@@ -65,7 +65,8 @@ struct exchange_world : mirror_world {
       for (const auto& [other, sender] : exchanges)
         if (const auto told = sender->status(); other != id)
           peers.push_back({runtime::node_id{other}, std::to_string(other), told.state == follow_state::not_following,
-                           true, "https://east", false, told.state, told.reaches_primary, told.closed});
+                           true, "https://east", false, other == east.id ? restore_epoch : 0, told.state,
+                           told.reaches_primary, told.closed});
       receiver->set_peers(std::move(peers));
     }
   }
@@ -86,6 +87,7 @@ struct exchange_world : mirror_world {
     });
   }
 
+  std::uint64_t restore_epoch = 0;  ///< of east
   member &east = add_member(), &west = add_member(), &sibling = add_member();
   std::map<std::uint64_t, std::unique_ptr<runtime::region::log_exchange>> exchanges;
   std::function<bool(const log_frames::content&)> drops = [](const auto&) { return false; };
@@ -284,6 +286,19 @@ TEST_CASE_FIXTURE(exchange_world, "forwarding: each failure says whether the com
   REQUIRE(failure_code(unreachable) == "primary_unreachable");
   CHECK(unreachable.error().context == "https://east");
   CHECK(state_of(east, "a").sum == 3);
+}
+
+TEST_CASE_FIXTURE(exchange_world, "forwarding: a restored primary gets no write before the logs are compared") {
+  start_pair();
+  leave(east);
+  restore_epoch = 7;
+  drops = [](const auto& frame) { return std::holds_alternative<log_frames::open>(frame); };
+  join(east);
+  run_for(seconds{1});
+  CHECK(failure_code(forward(counter::add{1})) == "primary_unreachable");
+  drops = [](const auto&) { return false; };
+  run_for(seconds{5});
+  CHECK(forward(counter::add{1}).value().version == 1);
 }
 
 TEST_CASE_FIXTURE(exchange_world, "forwarding: a stop fails a request that waits for its cut") {

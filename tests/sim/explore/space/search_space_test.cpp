@@ -65,7 +65,8 @@ TEST_CASE("search space: plans use every kind of fault, trigger and topology") {
       seen.insert(when.at ? "at" : when.on_event ? "event" : when.on_write ? "write" : "probe");
     }
   }
-  CHECK(seen.size() == format::fault_kinds.size() + 8);
+  // The explorer makes no operator's mistakes, which are the last kinds.
+  CHECK(seen.size() == fault_action{wrong_config_fault{}}.index() + 8);
 }
 
 TEST_CASE("search space: repeated changes keep a plan valid") {

@@ -147,6 +147,7 @@ TEST_CASE("wal: a torn tail is cut at open, and the log goes on from there") {
   n.kill();
   const auto path = files(n.log(), ".log").back();
   std::filesystem::resize_file(path, std::filesystem::file_size(path) - 3);
+  n.forget_inventory();
   n.must_open();
   CHECK(n.noted("the last write was torn"));
   n.check_log(5);

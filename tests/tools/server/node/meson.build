@@ -1,10 +1,12 @@
 unit_tests += {'tools_node': {'program': 'tools', 'suite': 'tools',
   'sources': files('caretaker_test.cpp', 'cluster/cluster_report_test.cpp', 'config/amqp_config_test.cpp', 'config/kafka_config_test.cpp',
-    'config/postgres_config_test.cpp', 'config/region_config_test.cpp', 'config/services_config_test.cpp',
+    'config/postgres_config_test.cpp', 'config/region_config_test.cpp', 'config/services_config_test.cpp', 'cluster/replica_setting_test.cpp',
     'config/tracing_config_test.cpp', '../../../protocols/tracing/otlp_test.cpp', '../../../protocols/tracing/zipkin_test.cpp',
     'data_folder/exposure_test.cpp', 'data_folder/run_marker_test.cpp', 'operations/backup_operation_test.cpp',
     'operations/reload_operation_test.cpp', 'region/region_folder_test.cpp', 'region/region_health_test.cpp',
+    'doctor/diagnosis_test.cpp', 'doctor/history_test.cpp',
     'telemetry/background_meter_test.cpp', 'telemetry/commit_meter_test.cpp', 'telemetry/logging_test.cpp',
     'telemetry/metrics_page_test.cpp', 'telemetry/metrics_test.cpp', 'telemetry/readiness_test.cpp', 'telemetry/request_log_test.cpp'),
   'with_shop': files('data_folder/sample_data_test.cpp', 'data_folder/stored_contracts_test.cpp'),
-  'with_all_apps': files('spoken_test.cpp', 'config/config_files_test.cpp', 'config/config_test.cpp')}}
+  'with_all_apps': files('spoken_test.cpp', 'config/config_files_test.cpp', 'config/config_test.cpp',
+    'config/every_setting_test.cpp', 'config/ignored_settings_test.cpp', 'config/shared_settings_test.cpp')}}

@@ -4,11 +4,16 @@
 
 namespace bv::tools {
 
-app_agreement::app_agreement(const std::vector<domain>& hosted, reserved_names& reserved, runtime::note_handler notes)
-    : hosted_(hosted), choice_(app_choice_of(hosted)), reserved_(reserved), notes_(std::move(notes)) {}
+app_agreement::app_agreement(const std::vector<domain>& hosted, reserved_names& reserved, runtime::note_handler notes,
+                             shared_settings settings)
+    : hosted_(hosted),
+      choice_(app_choice_of(hosted)),
+      reserved_(reserved),
+      notes_(std::move(notes)),
+      settings_(std::move(settings)) {}
 
 void app_agreement::watch(cluster::link_options& links) {
-  links.apps = {join(choice_.on, ","), reserved_.announced()};
+  links.apps = {join(choice_.on, ","), reserved_.announced(), settings_.digests()};
   links.on_peer = std::bind_front(&app_agreement::on_peer, this);
 }
 
@@ -23,6 +28,20 @@ void app_agreement::on_peer(const std::string& node, const cluster::announced_ap
     notes_({runtime::note_level::warning, difference_to(node, theirs) + " (" + code + ")"});
   }
   differs_ = !differing_.empty();
+  setting_warnings_.erase(node);
+  if (const auto names = settings_.differences(apps.setting_digests); is_up && !names.empty()) {
+    const auto& warning = setting_warnings_[node] =
+        "node " + node + " and this node differ in " + join(names, ", ") + "; give all nodes the same values";
+    notes_({runtime::note_level::warning, warning + " (settings_differ)"});
+  }
+}
+
+std::vector<std::string> app_agreement::differing_settings() const {
+  const std::scoped_lock lock(mutex_);
+  std::vector<std::string> lines;
+  lines.reserve(setting_warnings_.size());
+  for (const auto& entry : setting_warnings_) lines.push_back(entry.second);
+  return lines;
 }
 
 std::string app_agreement::difference_to(const std::string& node, const app_names& apps) const {

@@ -9,7 +9,10 @@
 #include "protocols/basp/middleman.hpp"
 #include "runtime/cluster/features.hpp"
 #include "storage/backup/epoch.hpp"
+#include "storage/rocks/files/directory_check.hpp"
+#include "tools/server/node/config/region_settings.hpp"
 #include "tools/server/node/data_folder/identity.hpp"
+#include "tools/server/node/data_folder/opening.hpp"
 
 namespace bv::tools {
 namespace {
@@ -22,6 +25,11 @@ cluster::link_options link_options_of(const node_config& config, const folder_hi
   options.name = config.node.id;
   options.insecure = config.cluster.insecure;
   options.meanings = history.meanings;
+  options.link_timeout =
+      config.cluster.link_timeout_ms
+          ? cluster::milliseconds{*config.cluster.link_timeout_ms}
+          : std::max(options.link_timeout, 2 * cluster::milliseconds{config.cluster.election_timeout_ms});
+  options.handshake_timeout = std::max(options.handshake_timeout, options.link_timeout * 3 / 2);
   if (!config.cluster.insecure)
     options.certificates =
         cluster::certificate_files{config.cluster.certificate, config.cluster.key, config.cluster.authority};
@@ -43,6 +51,13 @@ result<node_identity> own_identity(const std::string& data_dir) {
   const node_identity fresh{.node = runtime::node_id{fresh_number()}, .cluster = {}};
   BV_TRY(write_identity(data_dir, fresh));
   return fresh;
+}
+
+runtime::frames::region_role region_role_of(const node_config& config) {
+  using runtime::frames::region_role;
+  const auto& region = config.of<region_settings>();
+  if (!region.wanted()) return region_role::unknown;
+  return region.starts_as_primary == true ? region_role::primary : region_role::follower;
 }
 
 bool is_seed(const node_config& config) {
@@ -69,7 +84,8 @@ result<runtime::found_cluster> find_cluster(std::unique_ptr<cluster::links> link
                             {.shards = config.cluster.shards,
                              .replicas = config.cluster.replicas,
                              .seeds = is_seed(config) ? config.cluster.seeds.size() : 0,
-                             .cluster = fresh_number()},
+                             .cluster = fresh_number(),
+                             .region_role = region_role_of(config)},
                             notes);
   BV_TRY(links->start(self, begins));
   links->connect(config.cluster.seeds);
@@ -136,6 +152,13 @@ result<cluster_seat> take_seat(caf::actor_system& actors, const node_config& con
                {"node", std::to_string(identity.node.value)},
                {"history", std::to_string(identity.cluster->founded.history)}});
   }
+  if (auto member = configured_member(config);
+      member.addresses != identity.addresses || member.authorities != identity.authorities) {
+    identity.addresses = std::move(member.addresses);
+    identity.authorities = std::move(member.authorities);
+    BV_TRY(write_identity(config.node.data_dir, identity));
+  }
+  BV_TRY(storage::mark_log(config.node.data_dir, storage::log_mark::member, true));
   cluster_seat seat;
   BV_ASSIGN(seat.links, cluster::links::open(actors, options, notes));
   seat.options = {.self = hello_of(config, identity),
@@ -145,6 +168,7 @@ result<cluster_seat> take_seat(caf::actor_system& actors, const node_config& con
                   .members = identity.cluster->members,
                   .lost_after = std::chrono::seconds{config.cluster.dead_node_timeout_s},
                   .group = {}};
+  seat.options.group.consensus.election_timeout_ms = config.cluster.election_timeout_ms;
   return seat;
 }
 

@@ -2,56 +2,24 @@
 
 #include <toml++/toml.h>
 #include <algorithm>
-#include <array>
 #include <charconv>
 #include <deque>
 #include <limits>
 #include <map>
 #include <optional>
-#include <sstream>
 
 #include "base/text/byte_order_mark.hpp"
 #include "base/text/line_ends.hpp"
+#include "base/text/split.hpp"
+#include "tools/server/node/config/ignored_settings.hpp"
 #include "tools/server/node/config/region_settings.hpp"
+#include "tools/server/node/config/setting_index.hpp"
 #include "tools/server/node/config/settings.hpp"
+#include "tools/server/node/config/spelling.hpp"
+#include "tools/server/node/config/value_text.hpp"
 
 namespace bv::tools {
 namespace {
-
-/// Edits that a misspelt key may be away from what it was meant to be.
-constexpr std::size_t misspelling_max = 3;
-
-std::size_t edits_between(std::string_view a, std::string_view b) {
-  std::vector<std::size_t> row(b.size() + 1);
-  for (std::size_t j = 0; j <= b.size(); ++j) row[j] = j;
-  for (std::size_t i = 1; i <= a.size(); ++i) {
-    std::size_t diagonal = row[0];
-    row[0] = i;
-    for (std::size_t j = 1; j <= b.size(); ++j) {
-      const std::size_t above = row[j];
-      row[j] = std::min({above + 1, row[j - 1] + 1, diagonal + (a[i - 1] != b[j - 1])});
-      diagonal = above;
-    }
-  }
-  return row[b.size()];
-}
-
-std::string nearest(std::string_view word, const std::vector<std::string>& known) {
-  std::string best;
-  std::size_t distance = std::min(misspelling_max, word.size() - (word.empty() ? 0 : 1)) + 1;
-  for (const auto& candidate : known)
-    if (const auto edits = edits_between(word, candidate); edits < distance) {
-      distance = edits;
-      best = candidate;
-    }
-  return best;
-}
-
-std::string joined(const std::vector<std::string>& words) {
-  std::string text;
-  for (const auto& word : words) text += (text.empty() ? "" : ", ") + word;
-  return text;
-}
 
 error problem(std::string code, std::string message, std::string where) {
   return {error_kind::invalid, std::move(code), std::move(message), std::move(where)};
@@ -73,57 +41,6 @@ std::optional<config::value> from_toml(const toml::node& node, config::kind expe
   return std::nullopt;
 }
 
-template <class Number>
-std::optional<config::value> number_from_text(const std::string& text) {
-  Number number = 0;
-  const char* end = text.data() + text.size();
-  const auto [stopped, fault] = std::from_chars(text.data(), end, number);
-  if (fault != std::errc{} || stopped != end) return std::nullopt;
-  return config::value{number};
-}
-
-/// The environment has texts only, so the setting's kind says how to read one. A list's members stand between commas.
-std::optional<config::value> from_text(config::kind kind, const std::string& text) {
-  switch (kind) {
-    case config::kind::text: return config::value{text};
-    case config::kind::boolean:
-      if (text != "true" && text != "false") return std::nullopt;
-      return config::value{text == "true"};
-    case config::kind::integer: return number_from_text<std::int64_t>(text);
-    case config::kind::number: return number_from_text<double>(text);
-    case config::kind::list: {
-      std::vector<std::string> members;
-      std::istringstream rest(text);
-      for (std::string member; std::getline(rest, member, ',');) members.push_back(member);
-      return config::value{std::move(members)};
-    }
-  }
-  return std::nullopt;
-}
-
-/// What holds for every setting's texts. Spaces around the members of a list are how people write lists.
-result<void> tidy_texts(config::value& value) {
-  if (auto* const list = std::get_if<std::vector<std::string>>(&value))
-    for (auto& member : *list) {
-      const auto begin = std::min(member.find_first_not_of(' '), member.size());
-      member = member.substr(begin, member.find_last_not_of(' ') + 1 - begin);
-      BV_TRY(config::check_text(member));
-    }
-  if (const auto* const text = std::get_if<std::string>(&value)) return config::check_text(*text);
-  return {};
-}
-
-std::string_view kind_name(config::kind written) {
-  switch (written) {
-    case config::kind::text: return "a quoted string";
-    case config::kind::integer: return "an integer";
-    case config::kind::number: return "a number";
-    case config::kind::boolean: return "true or false";
-    case config::kind::list: return "a list of strings";
-  }
-  return "";
-}
-
 /// A config while it is read, with what may be in it.
 class reader {
  public:
@@ -139,6 +56,7 @@ class reader {
   config_problems problems;
   std::vector<config::table> unused_tables;  ///< of the applications that are off
   std::vector<std::string> warnings;
+  given_settings given_keys, overridden;
 
   [[nodiscard]] const std::string& place_of(const std::string& key) const { return places_.at(key); }
 
@@ -159,25 +77,25 @@ class reader {
     return name_ + ":" + std::to_string(region.begin.line);
   }
   void check_ports(const program& of);
+  void read_standard_variables(const config::table& table, const environment& variables);
+  void read_variable(const config::table& table, const config::key& key, const std::string& name,
+                     const std::string& text);
+  void report_unknown_variable(const std::string& name);
+  void warn_overridden(const std::string& key, const std::string& where, const std::string& variable) {
+    if (is_embedded(where)) return;
+    warnings.push_back(where + ": " + key + " has no effect, because " + variable +
+                       " overrides it; remove one of them");
+  }
 
   std::deque<config::table> tables_;  ///< grows by the subtables that the file has
   const std::string name_;
   std::map<std::string, std::string> places_;  ///< where a key was given, by its full name
 };
 
-std::string full_name(const config::table& table, std::string_view key) {
-  return "[" + table.name + "] " + std::string(key);
-}
-
 std::vector<std::string> names_of(const config::table& table) {
   std::vector<std::string> names;
   for (const auto& key : table.keys) names.push_back(key.name);
   return names;
-}
-
-const config::key* find_key(const config::table& table, std::string_view name) {
-  const auto found = std::ranges::find(table.keys, name, &config::key::name);
-  return found == table.keys.end() ? nullptr : &*found;
 }
 
 error reader::unknown_key(const config::table& in, std::string_view key, std::string where) const {
@@ -186,22 +104,22 @@ error reader::unknown_key(const config::table& in, std::string_view key, std::st
   std::string elsewhere;
   for (const auto& table : tables_)
     if (find_key(table, key)) elsewhere = table.name;
-  if (const auto close = nearest(key, known); !close.empty())
+  if (const auto close = nearest_name(key, known); !close.empty())
     message += "did you mean \"" + close + "\"?";
   else if (!elsewhere.empty())
     message += "it belongs to [" + elsewhere + "]";
   else
-    message += "its keys are " + joined(known);
+    message += "its keys are " + join(known, ", ");
   return problem("config_unknown_key", std::move(message), std::move(where));
 }
 
 error reader::unknown_table(std::string_view name, std::string where) const {
   std::vector<std::string> known;
   for (const auto& table : tables_) known.push_back(table.name);
-  const auto close = nearest(name, known);
+  const auto close = nearest_name(name, known);
   return problem("config_unknown_section",
                  "there is no section [" + std::string(name) + "]; " +
-                     (close.empty() ? "there are " + joined(known) : "did you mean [" + close + "]?"),
+                     (close.empty() ? "there are " + join(known, ", ") : "did you mean [" + close + "]?"),
                  std::move(where));
 }
 
@@ -216,7 +134,8 @@ void reader::store(const config::table& in, const config::key& what, std::option
   }
   auto stored = tidy_texts(*said);
   if (stored) stored = what.store(values, *said);
-  if (!stored) problems.push_back(problem(stored.error().code, name + ": " + stored.error().message, where));
+  if (!stored) return problems.push_back(problem(stored.error().code, name + ": " + stored.error().message, where));
+  given_keys[name] = {*std::move(said), std::move(where)};
 }
 
 void reader::read_tables(const toml::table& root) {
@@ -264,7 +183,7 @@ void reader::read_keys(const config::table& known, const toml::table& given) {
     } else if (!known.subtable) {
       problems.push_back(unknown_key(known, key.str(), where));
     } else if (!value.is_table()) {
-      const auto keys = known.keys.empty() ? "keys" : "its keys are " + joined(names_of(known)) + ", and others";
+      const auto keys = known.keys.empty() ? "keys" : "its keys are " + join(names_of(known), ", ") + ", and others";
       problems.push_back(problem("config_unknown_key",
                                  "[" + known.name + "] has no key \"" + std::string(key.str()) + "\"; " + keys +
                                      " belong in a table [" + known.name + ".NAME]",
@@ -285,9 +204,64 @@ std::string lower(std::string_view text) {
   return out;
 }
 
+void reader::read_standard_variables(const config::table& table, const environment& variables) {
+  const auto before = values;
+  table.read_standard_variables(values, variables);
+  for (const auto& key : table.keys) {
+    const auto in_file = given_keys.find(full_name(table, key.name));
+    // The variables add to a list.
+    if (in_file == given_keys.end() || key.written == config::kind::list || key.same(before, values)) continue;
+    warn_overridden(in_file->first, in_file->second.place, "an OTEL_* variable");
+    overridden.insert(given_keys.extract(in_file));
+  }
+}
+
+void reader::read_variable(const config::table& table, const config::key& key, const std::string& name,
+                           const std::string& text) {
+  // Before it is read as a number: "3\r" looks like one.
+  if (const auto fine = config::check_text(text); !fine && key.written != config::kind::list)
+    return problems.push_back(problem(fine.error().code, fine.error().message, name));
+  const auto setting = full_name(table, key.name);
+  const auto in_file = given_keys.extract(setting);
+  config::values before;
+  key.copy(before, values);
+  store(table, key, value_from_text(key.written, text), name);
+  const bool changed = !key.same(before, values);
+  if (changed && in_file)
+    warn_overridden(setting, in_file.mapped().place, (text.empty() ? "the empty variable " : "") + name);
+  if (changed && in_file && !text.empty()) overridden[setting] = in_file.mapped();
+  if (!changed && text.empty())
+    warnings.push_back(name + ": the variable is empty, so " + setting + " is not set; give it a value or remove it");
+}
+
+/// Other programs may have BV_ variables of their own. With one of our sections in the name it is a mistake.
+void reader::report_unknown_variable(const std::string& name) {
+  const auto lowercase = lower(name);
+  const auto prefix_of = [](const config::table& table) { return lower(environment_name(table.name, "")); };
+  const config::table* section = nullptr;
+  for (const auto& table : tables_)
+    if (lowercase.starts_with(prefix_of(table)) && (!section || table.name.size() > section->name.size()))
+      section = &table;
+  if (section) {
+    const auto key = lowercase.substr(prefix_of(*section).size());
+    auto& unknown = problems.emplace_back(unknown_key(*section, key, name));
+    if (section->keys.empty()) unknown.message = "[" + section->name + "] has no key \"" + key + "\"";
+    if (section->free_key) unknown.message = "variables cannot set the keys of [" + section->name + "]; use the file";
+    if (section->subtable) unknown.message += " (variables cannot add a subtable; declare it in the file)";
+    return;
+  }
+  for (const auto& table : unused_tables)
+    if (lowercase.starts_with(prefix_of(table))) return warn_unused(table.name, name);
+  const config::value reference = "env:" + name;
+  if (std::ranges::any_of(given_keys, [&](const auto& entry) { return entry.second.value == reference; })) return;
+  if (const auto advice = advice_for_variable(name, tables_); !advice.empty())
+    warnings.push_back(name + ": the variable has no effect, because no key has that name; " + advice);
+}
+
 void reader::read_environment(const environment& variables) {
   for (const auto& table : tables_)
-    if (table.read_standard_variables) table.read_standard_variables(values, variables);
+    if (table.read_standard_variables) read_standard_variables(table, variables);
+  std::vector<std::string> unknown;
   for (const auto& [name, value] : variables) {
     if (!name.starts_with("BV_")) continue;
     bool known = false;
@@ -295,21 +269,12 @@ void reader::read_environment(const environment& variables) {
       for (const auto& key : table.keys) {
         if (environment_name(table.name, key.name) != name) continue;
         known = true;
-        // Before it is read as a number: "3\r" looks like one.
-        if (const auto fine = config::check_text(value); !fine && key.written != config::kind::list)
-          problems.push_back(problem(fine.error().code, fine.error().message, name));
-        else
-          store(table, key, from_text(key.written, value), name);
+        read_variable(table, key, name, value);
       }
-    if (known) continue;
-    // Other programs may have BV_ variables of their own; with one of our sections in the name it is a mistake.
-    const std::string rest = lower(std::string_view(name).substr(3));
-    for (const auto& table : tables_)
-      if (rest.starts_with(table.name + "_"))
-        problems.push_back(unknown_key(table, std::string_view(rest).substr(table.name.size() + 1), name));
-    for (const auto& table : unused_tables)
-      if (rest.starts_with(table.name + "_")) warn_unused(table.name, name);
+    if (!known) unknown.push_back(name);
   }
+  // Last, because a later variable may refer to one as a secret.
+  for (const auto& name : unknown) report_unknown_variable(name);
 }
 
 /// Line of a problem of the file `name`, or the greatest number: the environment comes after the file.
@@ -386,11 +351,14 @@ tl::expected<node_config, config_problems> read_config(std::string_view text, co
   if (problems.empty()) read.check(of);
   node_config made;
   made.warnings = std::move(read.warnings);
+  made.given = std::move(read.given_keys);
+  made.overridden = std::move(read.overridden);
   set_values(made, std::move(read.values));
   if (problems.empty())
     if (const auto rules = domain_settings(made, of); !rules)
       problems.push_back(problem(rules.error().code, rules.error().message, name));
   if (!problems.empty()) return tl::unexpected<config_problems>(std::move(problems));
+  for (auto& warning : settings_without_effect(made, of)) made.warnings.push_back(std::move(warning));
   return made;
 }
 

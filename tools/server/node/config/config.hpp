@@ -2,6 +2,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -9,6 +10,7 @@
 #include <vector>
 
 #include "base/config/listen_address.hpp"
+#include "base/config/value.hpp"
 #include "base/config/values.hpp"
 #include "base/result.hpp"
 #include "protocols/edge/door/auth_settings.hpp"
@@ -33,6 +35,7 @@ struct node_settings {
   std::uint32_t threads = 0;
   std::chrono::milliseconds stop_delay{0};
   std::optional<std::vector<std::string>> apps = {};  ///< nothing: the program's default
+  std::chrono::milliseconds clock_tolerance{10'000};
 };
 
 struct cluster_settings {
@@ -41,6 +44,8 @@ struct cluster_settings {
   std::uint16_t shards = 16;
   std::uint16_t replicas = 1;
   std::uint32_t dead_node_timeout_s = 300;  ///< 0: never
+  std::uint32_t election_timeout_ms = 300;
+  std::optional<std::uint32_t> link_timeout_ms = {};  ///< nothing: derived from the election timeout
   bool insecure = false;
   std::string certificate, key, authority;  ///< PEM files
   std::string bind;                         ///< an IP address; empty: the host of `listen`
@@ -53,12 +58,20 @@ struct cluster_settings {
 struct storage_settings {
   storage::durability durability = storage::durability::fsync;
   std::string encryption_key_file;  ///< empty: the data folder is in the clear
+  std::chrono::milliseconds scrub_interval{60'000};
 };
 
 struct log_settings {
   log_level level = log_level::info;
   log_format format = log_format::text;
 };
+
+/// A key as the file or a variable has set it.
+struct given_setting {
+  config::value value;
+  std::string place;  ///< `file:line`, or the variable
+};
+using given_settings = std::map<std::string, given_setting>;  ///< by full name, such as "[http] listen"
 
 /// What `bv node` runs on. docs/reference/config.md describes every key; settings.cpp says how the node's own are read.
 struct node_config {
@@ -73,6 +86,8 @@ struct node_config {
   log_settings log;
   config::values others;                   ///< of protocols and domains
   std::vector<std::string> warnings = {};  ///< of settings that have no effect
+  given_settings given = {};               ///< when the config was read; a reload does not change it
+  given_settings overridden = {};          ///< the keys of the file that a non-empty variable has changed
 
   /// What was chosen for a protocol or a domain, as http::settings.
   template <class Options>
@@ -85,7 +100,7 @@ struct node_config {
   }
 };
 
-/// Environment variables as `{name, value}`; those that no table knows are ignored.
+/// Environment variables as `{name, value}`.
 using environment = std::vector<std::pair<std::string, std::string>>;
 
 /// Everything that is wrong with a config, in the order of its lines; each error's context is `file:line` or the
@@ -109,5 +124,8 @@ config_problems check_files(const node_config& config, const program& of);
 
 /// What a node runs on without --config: deploy/examples/single.toml, kept in the program.
 extern const std::string_view embedded_config;
+inline constexpr const char* embedded_config_name = "embedded default";
+/// An operator cannot edit a setting at such a place.
+inline bool is_embedded(std::string_view place) { return place.starts_with(embedded_config_name); }
 
 }  // namespace bv::tools

@@ -17,13 +17,14 @@ std::string to_text(const config_problems& problems) {
 
 tl::expected<node_config, config_problems> load_config(const std::string& path, const environment& variables,
                                                        const program& of) {
-  if (path.empty()) return read_config(embedded_config, "embedded default", variables, of);
+  if (path.empty()) return read_config(embedded_config, embedded_config_name, variables, of);
   std::ifstream file(path);
   std::ostringstream text;
   if (file.peek(); file.good()) text << file.rdbuf();  // which calls it a failure if there is nothing
   if (file.fail() || text.fail())
     return tl::unexpected<config_problems>(
-        {problem("config_unreadable", "the config file can't be read; check that it exists and is readable", path)});
+        {error{error_kind::invalid, "config_unreadable",
+               "the config file can't be read; check that it exists and is readable", path}});
   auto read = read_config(text.str(), path, variables, of);
   if (read) read->file = path;
   return read;
@@ -34,7 +35,7 @@ config_problems check_files(const node_config& config, const program& of) {
   const auto take = [&](const std::string& section, const error& why) {
     const bool named = why.context.empty() || why.message.find(why.context) != std::string::npos;
     problems.push_back({why.kind, why.code, "[" + section + "]: " + (named ? "" : why.context + ": ") + why.message,
-                        config.file.empty() ? "embedded default" : config.file});
+                        config.file.empty() ? embedded_config_name : config.file});
   };
   for (const auto& one : *of.protocols)
     for (const auto& why : one.settings.files ? one.settings.files(config.others) : config::problems{})

@@ -23,6 +23,8 @@ struct region_settings {
   std::string certificate, key, authority;  ///< PEM files
   std::string url;
   bool forwards_writes = true;
+  std::uint32_t switch_timeout_s = 20;
+  std::uint32_t link_timeout_ms = 2000;
 
   [[nodiscard]] bool wanted() const { return !name.empty(); }
   [[nodiscard]] config::listen_address bound() const { return {bind.empty() ? listen.host : bind, listen.port}; }

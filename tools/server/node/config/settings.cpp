@@ -46,6 +46,7 @@ config::table node_table() {
       .key("apps", config::list("a list of applications; [] for none", parse_apps), &node_settings::apps)
       .key("sample_data", config::boolean(), &node_settings::sample_data)
       .key("threads", integer(0, 256, "0 (one for each core) to 256"), &node_settings::threads)
+      .key("clock_tolerance_ms", span<milliseconds>(2'000, 315'360'000'000), &node_settings::clock_tolerance)
       .key("stop_delay_ms", span<milliseconds>(0, 600'000), &node_settings::stop_delay);
 }
 
@@ -76,6 +77,8 @@ config::problems check_cluster(const cluster_settings& cluster) {
     wrong(
         "the links between nodes need certificate, key and authority (create them with `bv admin ca`), or insecure = "
         "true on a trusted private network");
+  if (cluster.link_timeout_ms && *cluster.link_timeout_ms < 2 * cluster.election_timeout_ms)
+    wrong("it must be at least twice election_timeout_ms, because a closed link starts an election", "link_timeout_ms");
   if (cluster.insecure && any_file) wrong("insecure = true and certificates contradict each other");
   if (!cluster.wanted() && cluster.replicas > 1) wrong("it must be 1 on a node without seeds", "replicas");
   if (cluster.wanted() && cluster.replicas > cluster.seeds.size())
@@ -94,6 +97,8 @@ config::table cluster_table() {
       .key("shards", integer(1, 1024), &cluster_settings::shards)
       .key("replicas", integer(1, 7), &cluster_settings::replicas)
       .key("dead_node_timeout_s", integer(0, 604'800), &cluster_settings::dead_node_timeout_s)
+      .key("election_timeout_ms", integer(300, 5000), &cluster_settings::election_timeout_ms)
+      .key("link_timeout_ms", integer(1000, 60'000), &cluster_settings::link_timeout_ms)
       .key("insecure", config::boolean(), &cluster_settings::insecure)
       .key("certificate", config::file(), &cluster_settings::certificate)
       .key("key", config::file(), &cluster_settings::key)
@@ -161,6 +166,8 @@ config::table region_table() {
           .key("key", config::file(), &region_settings::key)
           .key("authority", config::file(), &region_settings::authority)
           .key("url", config::text("a URL", parse_region_url), &region_settings::url)
+          .key("switch_timeout_s", integer(1, 3600), &region_settings::switch_timeout_s)
+          .key("link_timeout_ms", integer(1000, 60'000), &region_settings::link_timeout_ms)
           .key("writes", config::choice<bool>(R"("forward" or "reject")", {{"forward", true}, {"reject", false}}),
                &region_settings::forwards_writes);
   table.check = check_region;
@@ -173,6 +180,7 @@ config::table storage_table() {
       .key("durability",
            config::choice<durability>("\"fsync\" or \"os\"", {{"fsync", durability::fsync}, {"os", durability::os}}),
            &storage_settings::durability)
+      .key("scrub_interval_ms", span<milliseconds>(100, 86'400'000), &storage_settings::scrub_interval)
       .key("encryption_key_file", config::file(), &storage_settings::encryption_key_file);
 }
 

@@ -43,6 +43,10 @@ json::array text_of(const std::vector<runtime::founder>& nodes) {
 node_identity parse(const json::value& from) {
   node_identity found{.node = runtime::node_id{id_in(from.at("node"))}, .cluster = {}};
   if (const auto* const copy = from.as_object().if_contains("copy")) found.copy = copy->as_string();
+  if (const auto* const addresses = from.as_object().if_contains("addresses"))
+    for (const auto& address : addresses->as_array()) found.addresses.emplace_back(address.as_string());
+  if (const auto* const authorities = from.as_object().if_contains("authorities"))
+    for (const auto& authority : authorities->as_array()) found.authorities.emplace_back(authority.as_string());
   const auto* const cluster = from.as_object().if_contains("cluster");
   if (!cluster) return found;
   runtime::charter charter{.cluster = id_in(cluster->at("id")),
@@ -74,6 +78,10 @@ result<std::optional<node_identity>> read_identity(const std::string& data_dir) 
 result<void> write_identity(const std::string& data_dir, const node_identity& identity) {
   json::object text{{"node", text_of(identity.node.value)}};
   if (!identity.copy.empty()) text["copy"] = identity.copy;
+  if (!identity.addresses.empty())
+    text["addresses"] = json::array(identity.addresses.begin(), identity.addresses.end());
+  if (!identity.authorities.empty())
+    text["authorities"] = json::array(identity.authorities.begin(), identity.authorities.end());
   if (identity.cluster) {
     const auto& [founded, members] = *identity.cluster;
     text["cluster"] = {{"id", text_of(founded.cluster)},

@@ -14,6 +14,8 @@ struct node_identity {
   std::optional<runtime::found_cluster> cluster = {};
   /// Not empty: the folder was found to be a copy of a living node's; in words.
   std::string copy = {};
+  /// As in storage::member_description, from the config of the last start. Earlier releases did not record them.
+  std::vector<std::string> addresses = {}, authorities = {};
 };
 
 /// Nothing if the folder has none. Errors: `identity_corrupt`, with the file's name.

@@ -14,9 +14,11 @@
 #include "runtime/node/node.hpp"
 #include "storage/backup/back_up.hpp"
 #include "storage/backup/epoch.hpp"
+#include "storage/backup/restore.hpp"
 #include "tools/server/node/data_folder/app_record.hpp"
 #include "tools/server/node/data_folder/contract_rollback.hpp"
 #include "tools/server/node/data_folder/stored_contracts.hpp"
+#include "tools/server/node/doctor/history.hpp"
 #include "tools/server/node/operations/bad_arguments.hpp"
 
 namespace bv::tools {
@@ -95,12 +97,13 @@ result<void> end_at_mirrored_cut(runtime::mirror_cut applied, storage::backup_op
 class backup_operation final : public admin::operation {
  public:
   backup_operation(const storage::store& store, std::string data_dir, std::optional<replicated_log> replicated,
-                   const runtime::clock& time, backup_target target)
+                   const runtime::clock& time, backup_target target, backup_region region)
       : store_(store),
         data_dir_(std::move(data_dir)),
         replicated_(std::move(replicated)),
         time_(time),
-        target_(target) {}
+        target_(target),
+        region_(std::move(region)) {}
 
   std::string_view name() const override { return "backup"; }
   bool alone() const override { return true; }
@@ -111,22 +114,32 @@ class backup_operation final : public admin::operation {
     storage::backup_options how;
     how.created_at = time_.now();
     how.program = BV_VERSION;
+    // Such a member cannot catch up. An upload is left to the other nodes.
+    const bool is_stuck = replicated_ && target_ == backup_target::outside_data_dir && replicated_->is_disk_full();
     if (replicated_ && replicated_->mirrored_cut)
       BV_TRY(end_at_mirrored_cut(replicated_->mirrored_cut(), how));
     else if (replicated_)
-      BV_TRY(read.as_is ? end_at_committed(how) : end_at_closed_time(how, now.stop));
+      BV_TRY(read.as_is || is_stuck ? end_at_committed(how) : end_at_closed_time(how, now.stop));
+    if (is_stuck) end_at_durable(how);
     BV_TRY(wait_until_durable(how.through, now.stop));
     how.beside = contract_files_for_backup(data_dir_);
     if (auto apps = contracts_text(data_dir_, app_record_file); !apps.empty())
       how.beside.push_back({app_record_file, std::move(apps)});
+    how.region = region_.name;
+    how.epoch = storage::epoch_of(storage::stored_term(*store_.log, storage::shard_id{0}));
+    if (region_.is_primary) how.beside.push_back({storage::primary_region_file, region_.name});
+    if (std::error_code ignored; fs::exists(fs::path(data_dir_) / storage::drill_file, ignored))
+      how.beside.push_back({storage::drill_file, bytes(storage::drill_file_text)});
     how.task.bytes_per_s_max = read.bytes_per_s_max;
     how.task.stop = now.stop;
     how.task.on_progress = [&](const storage::backup_progress& seen) {
       now.progress({{"doing", seen.doing}, {"done_bytes", seen.done_bytes}, {"total_bytes", seen.total_bytes}});
     };
     BV_ASSIGN(const auto made, storage::back_up(store_, read.to, how));
+    if (target_ == backup_target::outside_data_dir) doctor::record_backup(data_dir_, made.created_at);
     auto said = summary_of(made);
     said["folder"] = read.to;
+    if (is_stuck) said["as_is"] = true;
     return said;
   }
 
@@ -157,6 +170,14 @@ class backup_operation final : public admin::operation {
     return {};
   }
 
+  void end_at_durable(storage::backup_options& backup) const {
+    for (storage::shard_id shard; shard.value < backup.through.size(); shard = shard.next()) {
+      const auto last = store_.log->bounds(shard).last;
+      backup.through[shard.value] = std::min(backup.through[shard.value], last);
+      if (backup.cut && backup.cut->last.at(shard.value) > last) backup.cut.reset();
+    }
+  }
+
   /// A batch is committed once a majority has it, which need not include this node's disk.
   result<void> wait_until_durable(const std::vector<storage::log_index>& last, const std::stop_token& stop) const {
     const auto deadline = std::chrono::steady_clock::now() + level_in;
@@ -177,6 +198,7 @@ class backup_operation final : public admin::operation {
   const std::optional<replicated_log> replicated_;
   const runtime::clock& time_;
   const backup_target target_;
+  const backup_region region_;
 };
 
 }  // namespace
@@ -194,13 +216,20 @@ replicated_log replicated_log_of(runtime::node& node) {
           .close_time = [&node](auto done) { node.close_time(std::move(done), level_in); },
           .closed_cut = [&node] { return node.closed_cut(); },
           .subscriptions = subscriptions,
-          .mirrored_cut = std::move(mirrored_cut)};
+          .mirrored_cut = std::move(mirrored_cut),
+          .is_disk_full =
+              [&node] {
+                const auto health = node.health();
+                return !health && health.error().code == "disk_full";
+              }};
 }
 
 std::unique_ptr<admin::operation> make_backup_operation(const storage::store& store, std::string data_dir,
                                                         std::optional<replicated_log> replicated,
-                                                        const runtime::clock& time, backup_target target) {
-  return std::make_unique<backup_operation>(store, std::move(data_dir), std::move(replicated), time, target);
+                                                        const runtime::clock& time, backup_target target,
+                                                        backup_region region) {
+  return std::make_unique<backup_operation>(store, std::move(data_dir), std::move(replicated), time, target,
+                                            std::move(region));
 }
 
 json::object summary_of(const storage::backup_manifest& backup) {

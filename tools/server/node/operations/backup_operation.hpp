@@ -32,6 +32,7 @@ struct replicated_log {
   std::function<std::vector<std::string>()> subscriptions;
   /// Set only on a follower region's node: the applied cut, at which a backup ends.
   std::function<runtime::mirror_cut()> mirrored_cut = {};
+  std::function<bool()> is_disk_full = [] { return false; };
 };
 
 /// The node must outlive the result.
@@ -45,17 +46,25 @@ enum class backup_target : std::uint8_t {
   anywhere,  ///< for a backup that is uploaded and then deleted
 };
 
+/// The region of the node that makes a backup.
+struct backup_region {
+  std::string name = {};  ///< empty: none
+  bool is_primary = false;
+};
+
 /// `backup`: {"to": "/an/absolute/folder", "rate_mb": 50, "as_is": true}. The rate, in 10^6 bytes a second, may be left out. Progress:
 /// {"doing", "done_bytes", "total_bytes"}; the result is summary_of() with the folder. Everything must outlive it.
 ///
 /// In a cluster the backup is a consistent cut with everything that any node had acknowledged when it was requested.
 /// With `as_is`, for a node without a quorum, it has everything that this node knows to be committed, and records the
-/// latest cut that the node knows. In a follower region it is always the node's applied cut. Errors: `bad_arguments`,
+/// latest cut that the node knows. A full disk implies `as_is`, except for an upload; the result then has "as_is".
+/// In a follower region it is always the node's applied cut. Errors: `bad_arguments`,
 /// `backup_inside_data_dir` (invalid), `not_level` (unavailable), and those of storage::back_up().
 std::unique_ptr<admin::operation> make_backup_operation(const storage::store& store, std::string data_dir,
                                                         std::optional<replicated_log> replicated,
                                                         const runtime::clock& time,
-                                                        backup_target target = backup_target::outside_data_dir);
+                                                        backup_target target = backup_target::outside_data_dir,
+                                                        backup_region region = {});
 
 /// What people and scripts want to know of a backup: when it was
 /// made, by what, how much is in it, and the cursor of its end.

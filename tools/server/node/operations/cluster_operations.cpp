@@ -9,6 +9,7 @@
 #include "tools/server/node/cluster/cluster_progress.hpp"
 #include "tools/server/node/cluster/cluster_report.hpp"
 #include "tools/server/node/cluster/cluster_start.hpp"
+#include "tools/server/node/cluster/replica_setting.hpp"
 #include "tools/server/node/operations/bad_arguments.hpp"
 
 namespace bv::tools {
@@ -25,8 +26,10 @@ using state = members::state;
 constexpr auto answers_within = 2s;
 
 /// A node with other applications keeps its health, because a rolling restart that changes them must go on.
-json::object survey_report(const runtime::node& node, const app_agreement& apps) {
-  auto report = cluster_report(node.survey(answers_within));
+json::object survey_report(const runtime::node& node, const app_agreement& apps, const cluster_settings& settings) {
+  const auto seen = node.survey(answers_within);
+  auto report = cluster_report(seen);
+  report["warnings"] = json::value_from(replica_warnings(settings, *seen.members));
   for (const auto& line : apps.problems()) report.at("problems").as_array().emplace_back(line);
   return report;
 }
@@ -35,7 +38,7 @@ json::object survey_report(const runtime::node& node, const app_agreement& apps)
 
 struct arguments {
   std::string name, with;
-  std::uint16_t shard = 0;
+  std::uint16_t shard = 0, count = 0;
   bool has_shard = false, fewer_replicas = false, alive = false, wait = true;
 };
 
@@ -51,6 +54,8 @@ result<arguments> read_arguments(const json::object& from, std::string_view take
       read.with = value.as_string();
     else if (key == "shard" && value.is_int64() && value.as_int64() >= 0 && value.as_int64() <= UINT16_MAX)
       read.has_shard = true, read.shard = static_cast<std::uint16_t>(value.as_int64());
+    else if (key == "count" && value.is_int64() && value.as_int64() >= 0 && value.as_int64() <= UINT16_MAX)
+      read.count = static_cast<std::uint16_t>(value.as_int64());
     else if (key == "fewer_replicas" && value.is_bool())
       read.fewer_replicas = value.as_bool();
     else if (key == "alive" && value.is_bool())
@@ -62,11 +67,15 @@ result<arguments> read_arguments(const json::object& from, std::string_view take
   }
   if (takes.find("name") != takes.npos && read.name.empty()) return bad_arguments("specify the node", "name");
   if (takes.find("shard") != takes.npos && !read.has_shard) return bad_arguments("specify the shard", "shard");
+  if (takes.find("count") != takes.npos && read.count == 0) return bad_arguments("specify the replicas", "count");
   return read;
 }
 
 result<members::identity> waiting_node(const cluster_status& seen, const std::string& name) {
   const auto found = std::ranges::find(seen.waiting, name, &runtime::node_hello::name);
+  if (found != seen.waiting.end() && found->feature_level < seen.feature_level)
+    return failure(error_kind::conflict, "feature_level_too_low",
+                   "node " + name + " could not read the cluster's log: start a newer version on it", "name");
   if (found != seen.waiting.end())
     return members::identity{found->node.value, found->name, found->address, found->feature_level};
   std::string others;
@@ -87,6 +96,15 @@ result<void> check_gone(const arguments& asked, const cluster_status& seen) {
                  "node " + asked.name + " is alive at " + peer->address +
                      ": give the waiting node another [node] id and join it, or pass --alive to replace the live node",
                  "name");
+}
+
+/// The placement may give votes to any member, or leave a shard with only its vote.
+result<void> check_members_healthy(const cluster_status& seen) {
+  for (const auto& peer : seen.nodes)
+    if (const auto health = health_of(peer); !health.trouble.empty() && health.word != "handler_unavailable")
+      return failure(error_kind::conflict, "node_unhealthy",
+                     "repair, replace or remove node " + peer.name + " first: it " + health.trouble);
+  return {};
 }
 
 bool settled(const state& now) { return !now.shards.empty() && members::unsettled(now) == 0 && !now.balancing; }
@@ -143,6 +161,16 @@ constexpr change changes[] = {
     {"rebalance", "",
      [](const arguments&, const cluster_status&) -> result<members::command> { return members::rebalance{}; },
      [](const arguments&, const cluster_status& seen) { return settled(seen.members->state); }},
+    {"replicas", "count, fewer_replicas",
+     [](const arguments& asked, const cluster_status& seen) -> result<members::command> {
+       if (asked.count != seen.members->state.replicas) {
+         BV_TRY(check_members_healthy(seen));
+         // The aggregate's own rejection would be retried until the deadline.
+         if (seen.members->version > 0) BV_TRY(members::check_supports_replica_changes(seen.members->state));
+       }
+       return members::set_replicas{asked.count, asked.fewer_replicas};
+     },
+     [](const arguments&, const cluster_status& seen) { return settled(seen.members->state); }},
     {"transfer", "shard, name",
      [](const arguments& asked, const cluster_status&) -> result<members::command> {
        return members::prefer{asked.shard, asked.name};
@@ -155,8 +183,8 @@ constexpr change changes[] = {
 
 class change_operation final : public admin::operation {
  public:
-  change_operation(runtime::node& of, const app_agreement& apps, const change& what)
-      : of_(of), apps_(apps), what_(what) {}
+  change_operation(runtime::node& of, const app_agreement& apps, cluster_settings settings, const change& what)
+      : of_(of), apps_(apps), settings_(std::move(settings)), what_(what) {}
 
   std::string_view name() const override { return what_.name; }
   bool alone() const override { return false; }
@@ -166,7 +194,7 @@ class change_operation final : public admin::operation {
     BV_ASSIGN(const auto command, what_.command(asked, of_.survey(answers_within)));
     BV_ASSIGN(const auto version, ask(command, now));
     if (asked.wait) BV_TRY(wait_until_done(asked, version, now));
-    return survey_report(of_, apps_);
+    return survey_report(of_, apps_, settings_);
   }
 
  private:
@@ -249,30 +277,34 @@ class change_operation final : public admin::operation {
 
   runtime::node& of_;
   const app_agreement& apps_;
+  const cluster_settings settings_;
   const change& what_;
 };
 
 class cluster_operation final : public admin::operation {
  public:
-  cluster_operation(const runtime::node& of, const app_agreement& apps) : of_(of), apps_(apps) {}
+  cluster_operation(const runtime::node& of, const app_agreement& apps, cluster_settings settings)
+      : of_(of), apps_(apps), settings_(std::move(settings)) {}
   std::string_view name() const override { return "cluster"; }
   bool alone() const override { return false; }
   result<json::object> run(const json::object& given, const admin::running&) override {
     if (!given.empty()) return bad_arguments("the operation takes no arguments", std::string(given.begin()->key()));
-    return survey_report(of_, apps_);
+    return survey_report(of_, apps_, settings_);
   }
 
  private:
   const runtime::node& of_;
   const app_agreement& apps_;
+  const cluster_settings settings_;
 };
 
 }  // namespace
 
-std::vector<std::unique_ptr<admin::operation>> make_cluster_operations(runtime::node& of, const app_agreement& apps) {
+std::vector<std::unique_ptr<admin::operation>> make_cluster_operations(runtime::node& of, const app_agreement& apps,
+                                                                       const cluster_settings& settings) {
   std::vector<std::unique_ptr<admin::operation>> all;
-  all.push_back(std::make_unique<cluster_operation>(of, apps));
-  for (const auto& what : changes) all.push_back(std::make_unique<change_operation>(of, apps, what));
+  all.push_back(std::make_unique<cluster_operation>(of, apps, settings));
+  for (const auto& what : changes) all.push_back(std::make_unique<change_operation>(of, apps, settings, what));
   return all;
 }
 

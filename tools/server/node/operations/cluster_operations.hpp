@@ -6,6 +6,7 @@
 #include "protocols/admin/operation.hpp"
 #include "runtime/node/node.hpp"
 #include "tools/server/node/apps/app_agreement.hpp"
+#include "tools/server/node/config/config.hpp"
 
 namespace bv::tools {
 
@@ -17,12 +18,14 @@ namespace bv::tools {
 ///                                              one that goes is well
 ///   remove {"name", "fewer_replicas"}
 ///   rebalance {}
+///   replicas {"count", "fewer_replicas"}
 ///   transfer {"shard", "name"}
 ///
 /// All but the first take "wait" too (true unless said otherwise): they end when the cluster is as it was asked for,
 /// and tell {"settled", "shards"} meanwhile. The result is that of `cluster`. Errors: `bad_arguments` (invalid),
-/// `not_waiting` (not_found), `node_alive`, those of the commands in members.capnp; and `cancelled` and `no_progress`
-/// (nothing has moved for a minute), which undo nothing.
-std::vector<std::unique_ptr<admin::operation>> make_cluster_operations(runtime::node& of, const app_agreement& apps);
+/// `not_waiting` (not_found), `node_alive`, `node_unhealthy`, `feature_level_too_low`, those of the commands in
+/// members.capnp; and `cancelled` and `no_progress` (nothing has moved for a minute), which undo nothing.
+std::vector<std::unique_ptr<admin::operation>> make_cluster_operations(runtime::node& of, const app_agreement& apps,
+                                                                       const cluster_settings& settings);
 
 }  // namespace bv::tools

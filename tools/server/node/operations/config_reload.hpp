@@ -18,6 +18,7 @@ class config_reload {
   struct outcome {
     std::string file;
     std::vector<std::string> taken_up, after_restart;
+    std::vector<std::string> warnings;  ///< about settings and changes that have no effect
   };
 
   /// `of` is the program that runs the node, `running` what it runs on; `take_up` changes its live settings to those of the config that it
@@ -30,7 +31,13 @@ class config_reload {
   /// problem: all stays as it was. Threads: any, one after the other.
   result<outcome> run();
 
+  /// The warnings of a reload, and the edits of the file that wait for a reload or a restart. Reads the file and
+  /// changes nothing. Threads: any.
+  std::vector<std::string> ignored_settings();
+
  private:
+  [[nodiscard]] outcome outcome_of(const node_config& next) const;
+
   const program& of_;
   const node_config& running_;
   logger& log_;

@@ -21,9 +21,11 @@ class reload_operation final : public admin::operation {
     if (!arguments.empty())
       return bad_arguments("the operation takes no arguments", std::string(arguments.begin()->key()));
     BV_ASSIGN(const auto seen, reload_.run());
-    return json::object{{"config", seen.file},
+    json::object report{{"config", seen.file},
                         {"taken_up", json::value_from(seen.taken_up)},
                         {"after_restart", json::value_from(seen.after_restart)}};
+    if (!seen.warnings.empty()) report["warnings"] = json::value_from(seen.warnings);
+    return report;
   }
 
  private:

@@ -8,11 +8,14 @@
 
 #include "runtime/mirror/durable_cell.hpp"
 #include "storage/backup/files.hpp"
+#include "storage/rocks/files/directory_check.hpp"
 #include "storage/rocks/files/folder_lock.hpp"
 
 namespace bv::tools {
 namespace {
 
+/// An empty file that exists as long as `local/` must.
+constexpr const char* local_store_mark = "local.required";
 constexpr std::uint64_t cell_size_bytes_max = std::uint64_t{1} << 30;
 
 std::string region_folder_of(const std::string& data_dir) { return data_dir + "/region"; }
@@ -47,6 +50,7 @@ result<void> replace_region_file(const std::string& path, const storage::file_ci
   const auto draft = path + ".new";
   BV_TRY(remove_path(draft));
   BV_TRY(storage::write_file(draft, cipher, next));
+  const auto lock = cipher ? cipher->lock_for_replacing() : std::unique_lock<std::mutex>();
   return storage::rename_durably(draft, path);
 }
 
@@ -92,6 +96,7 @@ class disk_region_folder final : public runtime::region::site_folder {
     const auto log = main_.folder + "/log", aside = path_of(name);
     BV_ASSIGN(const bool has_log, path_exists(log));
     BV_ASSIGN(const bool is_moved, path_exists(aside));
+    BV_TRY(storage::remove_inventory(main_.folder));
     if (has_log && !is_moved) BV_TRY(storage::rename_durably(log, aside));
     return storage::sync_folder(main_.folder);
   }
@@ -105,10 +110,19 @@ class disk_region_folder final : public runtime::region::site_folder {
     local.opens_corrupt = replicated;
     local.on_note = main_.on_note;
     local.cipher = main_.cipher;
-    return storage::open_rocks_store(local);
+    local.on_files_lost = main_.on_files_lost;
+    BV_TRY(check_local_store(main_));
+    BV_ASSIGN(auto store, storage::open_rocks_store(local));
+    BV_ASSIGN(const bool is_marked, path_exists(path_of(local_store_mark)));
+    if (!is_marked) BV_TRY(storage::write_file(path_of(local_store_mark), bytes_view(), nullptr));
+    return store;
   }
 
-  result<void> remove_local() override { return remove_database(path_of("local")); }
+  result<void> remove_local() override {
+    BV_TRY(remove_path(path_of(local_store_mark)));
+    BV_TRY(storage::sync_folder(region_folder_of(main_.folder)));
+    return remove_database(path_of("local"));
+  }
 
   result<std::string> write_export(std::string_view name, const std::function<result<bytes>()>& next) override {
     auto path = path_of(name) + (main_.cipher ? ".encrypted" : "");
@@ -141,6 +155,17 @@ result<std::unique_ptr<runtime::region::site_folder>> open_region_folder(const s
 
 std::unique_ptr<runtime::region::site_folder> view_region_folder(const storage::store_options& main_store) {
   return std::make_unique<disk_region_folder>(main_store, std::nullopt);
+}
+
+result<void> check_local_store(const storage::store_options& main_store) {
+  const auto region = region_folder_of(main_store.folder), local = region + "/local";
+  BV_ASSIGN(auto survey, storage::survey_directory({.folder = local, .cipher = main_store.cipher}));
+  BV_ASSIGN(const bool is_required, path_exists(region + "/" + local_store_mark));
+  if (is_required && !storage::may_exist(local + "/log"))
+    survey.facts.loss = error{error_kind::internal, "journal_corrupt", "the follower's own log is missing", local};
+  if (!survey.facts.loss) return {};
+  return failure(
+      storage::with_loss_remedy(*survey.facts.loss, {.member = main_store.stored_member, .log_is_passive = true}));
 }
 
 bool has_region_folder(const std::string& data_dir) { return path_exists(region_folder_of(data_dir)).value_or(false); }

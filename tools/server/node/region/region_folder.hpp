@@ -18,4 +18,7 @@ std::unique_ptr<runtime::region::site_folder> view_region_folder(const storage::
 /// Whether a node has ever run on this directory with `[region]`.
 bool has_region_folder(const std::string& data_dir);
 
+/// Error `journal_corrupt` if a follower's own store, which has its votes and its outbox, has lost files.
+result<void> check_local_store(const storage::store_options& main_store);
+
 }  // namespace bv::tools

@@ -68,6 +68,8 @@ void measure_region(const runtime::region::status& status, bool holds_payments, 
   page.gauge("region_remote_nodes_linked", "Nodes of the other region that this node hears from.", others);
   page.gauge("region_links_rejected", "Nodes whose region link with this one is rejected.",
              static_cast<double>(status.rejected.size()));
+  page.gauge("region_follower_promotable", "1 if a majority of the follower is linked and has a copy of the log.",
+             status.promotion_obstacle.code.empty() ? 1 : 0);
   page.gauge("region_outbox_pending", "Chat and feed writes of this follower that the primary does not have yet.",
              static_cast<double>(status.outbox_pending));
   page.gauge("region_payments_held", "1 while payments wait for a reconciliation after a forced promotion.",

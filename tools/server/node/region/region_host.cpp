@@ -1,9 +1,14 @@
 #include "tools/server/node/region/region_host.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "protocols/basp/middleman.hpp"
+#include "runtime/mirror/durable_cell.hpp"
+#include "runtime/region/control/record.hpp"
 #include "storage/backup/epoch.hpp"
+#include "storage/backup/files.hpp"
+#include "storage/backup/restore.hpp"
 #include "tools/server/node/config/region_settings.hpp"
 #include "tools/server/node/data_folder/identity.hpp"
 #include "tools/server/node/region/region_folder.hpp"
@@ -23,7 +28,8 @@ runtime::region::site_options site_options_of(const node_config& config) {
           .address = to_text(region.listen),
           .nodes = region.nodes,
           .url = region.url,
-          .forwards_writes = region.forwards_writes};
+          .forwards_writes = region.forwards_writes,
+          .handover_timeout = std::chrono::seconds{region.switch_timeout_s}};
 }
 
 /// Raft's own entries do not count, because a cluster member writes them even if it is stopped before it serves.
@@ -46,6 +52,15 @@ result<void> adopt_seat(const std::string& data_dir, runtime::node_id node, cons
 result<void> check_first_role(const node_config& config, runtime::region::site_folder& folder) {
   BV_ASSIGN(const auto role, runtime::region::stored_role(folder));
   if (role || config.of<region_settings>().starts_as_primary == true) return {};
+  const auto& name = config.of<region_settings>().name;
+  const auto origin = config.node.data_dir + "/" + storage::primary_region_file;
+  if (storage::read_small_file(origin, name.size()).value_or(bytes()) == name)
+    return failure(error_kind::conflict, "region_mismatch",
+                   "this data was restored from a backup that region " + name +
+                       " made as the primary; set starts_as = \"primary\" on all its nodes. If the region has become "
+                       "the follower since, delete " +
+                       origin,
+                   "[region] starts_as");
   BV_ASSIGN(const auto known, read_identity(config.node.data_dir));
   if (!known || !known->cluster) return {};
   return failure(
@@ -53,6 +68,23 @@ result<void> check_first_role(const node_config& config, runtime::region::site_f
       "this data directory belongs to a cluster, so it can only start as the primary. A follower starts empty "
       "or from a restored backup",
       "[region] starts_as");
+}
+
+/// `starts_as` can be corrected as long as the node is empty and still looking for its cluster.
+result<void> correct_unused_role(const node_config& config, runtime::region::site_folder& folder) {
+  auto& cell = folder.cell(runtime::region::state_cell);
+  BV_ASSIGN(auto state, runtime::region::read_state(cell));
+  const auto wanted = site_options_of(config).starts_as;
+  if (!state || state->role == wanted || !state->record.empty() || state->handover.id != 0) return {};
+  BV_ASSIGN(const auto known, read_identity(config.node.data_dir));
+  if (!known || known->cluster) return {};
+  BV_ASSIGN(auto store, folder.open_main());
+  const bool is_used = has_history(*store.log, config.cluster.shards);
+  BV_TRY(store.close());
+  if (is_used) return {};
+  BV_TRY(folder.cell(runtime::region::cut_cell).write({}));
+  state->role = wanted;
+  return runtime::region::write_state(cell, *state);
 }
 
 result<void> check_may_leave_region(const storage::store_options& on_disk, runtime::region::site_folder& folder) {
@@ -72,6 +104,7 @@ result<std::unique_ptr<region_host>> region_host::prepare(const node_config& con
                                                           runtime::note_handler notes) {
   BV_ASSIGN(auto folder, open_region_folder(on_disk));
   BV_TRY(check_first_role(config, *folder));
+  BV_TRY(correct_unused_role(config, *folder));
   BV_ASSIGN(auto prepared, runtime::region::prepare(site_options_of(config), *folder, aggregates, time, notes));
   if (prepared.seat) BV_TRY(adopt_seat(config.node.data_dir, prepared.seat_id, *prepared.seat));
   return std::make_unique<region_host>(config, time, std::move(notes), std::move(folder), std::move(prepared));
@@ -94,6 +127,8 @@ result<void> region_host::open(caf::actor_system& system, storage::store& store,
   options.listen = to_text(region.bound());
   options.name = region.link_name(config_.node.id);
   options.insecure = region.insecure;
+  options.link_timeout = std::chrono::milliseconds{region.link_timeout_ms};
+  options.handshake_timeout = std::max(options.handshake_timeout, options.link_timeout);
   if (!region.insecure) options.certificates = region.certificates();
   auto& actors = link_actors_.emplace(1, [&](auto& config) { basp::load_middleman(config, options.ping_interval); });
   BV_ASSIGN(links_, cluster::links::open(actors.system(), options, notes_));

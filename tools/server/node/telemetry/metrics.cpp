@@ -139,6 +139,10 @@ void add_cluster(metrics_page& page, const runtime::event_log& events, const run
                               : (is_passive ? 0 : events.shard_count() - led);
   page.gauge("shards_led", "Shards that this node leads.", number(led));
   page.gauge("shards_without_leader", "Shards with no leader known to this node.", number(leaderless));
+  std::uint64_t leader_changes = 0;
+  for (const auto& shard : cluster.shards) leader_changes += shard.leader_changes;
+  page.counter("leader_changes_total", "Elections and leadership transfers that this node has seen, in all shards.",
+               number(leader_changes));
 
   std::map<runtime::node_id, std::uint64_t> behind;
   for (const auto& shard : cluster.shards)
@@ -191,7 +195,8 @@ std::string render_metrics(const measured_parts& parts) {
   if (!parts.not_ready_because.empty())
     page.gauges("not_ready", "1 for the reason that the node is not ready.", "reason", {{parts.not_ready_because, 1}});
   metrics_page::labelled warnings;
-  std::vector codes{"apps_differ", "connector_failing", "handler_unavailable", "secret_unavailable"};
+  std::vector codes{"apps_differ",       "connector_failing", "handler_unavailable", "log_damaged",
+                    "replicas_disagree", "replicas_differ",   "secret_unavailable"};
   for (const auto& code : parts.outbound_warning_codes) codes.push_back(code.c_str());
   for (const char* const code : codes)
     warnings.emplace_back(code, std::ranges::count(parts.warnings, code) > 0 ? 1 : 0);

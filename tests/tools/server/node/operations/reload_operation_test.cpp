@@ -80,57 +80,31 @@ TEST_CASE("reload: takes no arguments") {
   CHECK(said.error().code == "bad_arguments");
 }
 
-TEST_CASE("reload: every live setting is taken up, and no other") {
-  // One value at least of these is no default, whatever the setting.
-  const std::vector<config::value> by_kind[] = {
-      {std::string("other:1"),
-       std::string("other"),
-       std::string("os"),
-       std::string("debug"),
-       std::string("json"),
-       std::string("36h"),
-       std::string("jwt"),
-       std::string("https://other"),
-       std::string("RS256"),
-       std::string("smtp://other:1"),
-       std::string("a@other.example"),
-       std::string("env:OTHER"),
-       std::string("http://other:1"),
-       std::string("other.example"),
-       std::string("127.0.0.2"),
-       std::string("1.2"),
-       std::string("text"),
-       std::string("plain"),
-       std::string("gzip"),
-       std::string("s3://other"),
-       std::string("follower"),
-       std::string("reject"),
-       std::string("virtual")},
-      {std::int64_t{1}, std::int64_t{5}, std::int64_t{25}, std::int64_t{2000}, std::int64_t{5000},
-       std::int64_t{1} << 20},
-      {true, false},
-      {std::vector<std::string>{"http://other:1"}, std::vector<std::string>{"other:1"},
-       std::vector<std::string>{"5.00 USD"}, std::vector<std::string>{"cart 90d"},
-       std::vector<std::string>{"10.0.0.0/8"}, std::vector<std::string>{"other https://other audience=a"},
-       std::vector<std::string>{"other role=staff"}, std::vector<std::string>{"staff 5"},
-       std::vector<std::string>{"other.capnp unix:other"}, std::vector<std::string>{"other.example"},
-       std::vector<std::string>{"tasmota"}},
-      {0.5}};
-  for (const auto& table : tables_of(whole_program())) {
-    for (const auto& key : table.keys) {
-      CAPTURE(table.name);
-      CAPTURE(key.name);
-      const config::values plain;
-      config::values changed;
-      for (const auto& value : by_kind[static_cast<std::size_t>(key.written)])
-        if (key.same(changed, plain)) static_cast<void>(key.store(changed, value));
-      REQUIRE_FALSE(key.same(changed, plain));
-      node_config running, read_again;
-      set_values(read_again, changed);
-      take_up(running, read_again, whole_program());
-      CHECK(key.same(values_of(running), changed) == key.live);
-    }
-  }
+TEST_CASE("reload: a change that no restart applies is a warning") {
+  node_on_file f("[cluster]\nshards = 2\n");
+  f.write("[cluster]\nshards = 3\n");
+  CHECK(f.run_and_tell() == "[] []");
+  CHECK(f.run().value().at("warnings").at(0).as_string().starts_with("[cluster] shards has changed"));
+}
+
+TEST_CASE("reload: a port that the node has kept for port 0 is no change") {
+  node_on_file f("[http]\nlisten = '127.0.0.1:0'\n");
+  f.running.of<http::settings>().listen.port = 4711;
+  CHECK(f.run_and_tell() == "[] []");
+}
+
+TEST_CASE("reload: edits that have not been applied are listed without applying them") {
+  node_on_file f("");
+  CHECK(f.reading.ignored_settings().empty());
+  f.write("[node]\nthreads = 3\n[log]\nlevel = 'debug'\n");
+  const auto restart = f.file + ": the change of [node] threads needs a restart";
+  CHECK(f.reading.ignored_settings() ==
+        std::vector{f.file + ": the change of [log] level needs `bv admin reload`", restart});
+  CHECK(f.running.log.level == log_level::info);
+  REQUIRE(f.run());
+  CHECK(f.reading.ignored_settings() == std::vector{restart});
+  f.write("[nod]\n");
+  CHECK(f.reading.ignored_settings().at(0).ends_with("(the node cannot restart with this config)"));
 }
 
 }  // namespace node_tests

@@ -144,7 +144,8 @@ result<void> log_db::check_settings(std::uint16_t shards, access wanted) {
   if (found != bounds_.size())
     return failure(error_kind::invalid, "shards_changed",
                    "the data directory was created with " + std::to_string(found) +
-                       " shards and can't be opened with " + std::to_string(shards),
+                       " shards and can't be opened with " + std::to_string(shards) +
+                       "; its node needs [cluster] shards = " + std::to_string(found),
                    folder_);
   return {};
 }

@@ -4,6 +4,7 @@ import json
 import unittest
 
 from app_case import COUNTER, ORDERS, SAGA, VIEW, AppCase, accepted, choose, run_node
+from bv_node import eventually
 from checked import Checked, bearer
 
 ROUTES = {"shop": "/api/cart", "wallet": "/api/wallets", "chat": "/api/bv/chat/", "feed": "/api/bv/feed/", "devices": "/api/bv/devices"}
@@ -63,6 +64,22 @@ class choice_test(AppCase):
         config = self.file("[node]\napps = []\n", "node.toml")
         for options in (["--embedded", "--apps", "none"], ["--embedded", "--config", config], ["--sim", SCENARIO]):
             self.assertEqual(self.bv("repl", *options, "--lua", ORDERS, "-", script=script), "paid\n")
+
+    def test_the_repl_of_a_bare_node_does_not_mention_the_shop(self):
+        self.assertNotIn("cart", self.bv("repl", "--embedded", "--apps", "none", "-", script="help()"))
+        self.assertIn("--embedded or --sim", self.bv("repl", "--connect", "none.sock", "--apps", "shop", "-", exit_code=2))
+
+    def test_a_node_and_the_repl_name_a_remedy_for_the_data_directory_of_the_other(self):
+        node = self.node()
+        self.bv("repl", "--embedded", "--apps", "none", "--data-dir", node.folder / "data", "-")
+        self.assert_rejected(choose(node, ""), "[cluster] shards = 4")
+        node = choose(self.node("other"), "")
+        node.settings["BV_NODE_SAMPLE_DATA"] = "true"
+        node.start()
+        eventually("it reports the missing sample data", lambda: "no application has any" in node.log)
+        self.assertNotIn("sample data is there", node.log)
+        node.close()
+        self.assertIn("bv repl --connect", self.bv("repl", "--embedded", "--data-dir", node.folder / "data", "-", exit_code=1))
 
     def test_generated_clients_have_the_chosen_applications(self):
         client = self.bv("client", "ts", "--apps", "chat")

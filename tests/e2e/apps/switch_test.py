@@ -82,7 +82,8 @@ class switch_test(AppCase):
         self.assertEqual(run_node(choose(node, "", ORDERS), "--check").returncode, 0)
         self.pay_own_order(restart(node, "", ORDERS))
         node.close()
-        self.assert_rejected(choose(node, "shop"), "app_data_conflict", "your own type")
+        self.assert_rejected(choose(node, "shop"), "app_data_conflict", "your own type 'order'", "your own type 'account'",
+                             "your own saga 'checkout'")
         self.assertEqual(accepted(restart(node, "", ORDERS).request("GET", "/api/actors/order/o1"))["status"], "paid")
         self.assertNotIn("reading the log once", node.log)
 

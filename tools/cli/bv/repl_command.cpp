@@ -334,6 +334,8 @@ void add_repl_command(CLI::App& app, invocation& call) {
     if (!repl->get_subcommands().empty()) return;  // that has said what to run
     if (!asked->node.lua_files.empty() && !asked->embedded && asked->scenario.empty())
       throw CLI::RequiresError("--lua", "--embedded or --sim");
+    if (repl->count("--apps") > 0 && !asked->embedded && asked->scenario.empty())
+      throw CLI::ValidationError("--apps", "needs --embedded or --sim, because a running node has its own list");
     call.run = [asked] { return run_session(*asked); };
   });
 }

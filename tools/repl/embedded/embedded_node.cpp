@@ -15,6 +15,7 @@
 #include "protocols/services/settings.hpp"
 #include "sagas/engine/resilience/mock_options.hpp"
 #include "sagas/engine/resilience/timer.hpp"
+#include "storage/scan/scan_log.hpp"
 #include "tools/server/lua/defined/lua_files.hpp"
 #include "tools/server/node/config/own_environment.hpp"
 #include "tools/server/node/data_folder/opening.hpp"
@@ -51,6 +52,18 @@ result<void> take_services(const embedded_options& options, tools::node_config& 
   config.of<access::vault_settings>() = file->of<access::vault_settings>();
   config.of<access::settings>().authority = file->of<access::settings>().authority;
   return {};
+}
+
+/// Runs before the node starts, because definitions are stored first.
+result<void> check_data_dir(const tools::node_config& config) {
+  BV_ASSIGN(const auto options, tools::checked_store_options(config));
+  // The start reports all other errors.
+  const auto opened = storage::scan_shard(options, storage::shard_id{0}, {}, [] { return true; });
+  if (opened || opened.error().code != "shards_changed") return {};
+  return failure(error_kind::invalid, "shards_changed",
+                 "this is the data directory of a node, and the embedded node would write sample data and mock "
+                 "payments to it; start that node, and use `bv repl --connect`",
+                 options.folder);
 }
 
 }  // namespace
@@ -243,7 +256,7 @@ result<std::unique_ptr<embedded_node>> embedded_node::start(const embedded_optio
   BV_TRY(take_services(how, config));
   config.of<sagas::mock_options>().approve_percent = 100;  // what a tutorial shows happens every time
   made->log = std::make_unique<tools::logger>(tools::log_level::warning, tools::log_format::text, stderr);
-  BV_TRY(tools::checked_store_options(config));  // definitions are stored before the node starts
+  BV_TRY(check_data_dir(config));
   BV_ASSIGN(auto defined, definitions::open(config.node.data_dir));
   BV_ASSIGN(const auto written, read_lua_files(how.lua_files));
   BV_TRY(take_all(defined, written, *how.of.domains));

@@ -254,7 +254,9 @@ void running_node::parts::recovered(result<void> outcome) {
   if (!config.node.sample_data || is_passive()) return;
   between_goes = sagas::make_thread_timer();
   send_sample_data(node->entities(), *between_goes, sample_data_of(*whole.domains), [this](const sample_outcome& sent) {
-    log.write(sent.failed == 0 ? log_level::info : log_level::warning, "node", "sample data is there",
+    const bool is_empty = sent.created + sent.there_already + sent.failed == 0;
+    log.write(sent.failed == 0 ? log_level::info : log_level::warning, "node",
+              is_empty ? "sample data is enabled, but no application has any" : "sample data is there",
               {{"created", std::to_string(sent.created)},
                {"there_already", std::to_string(sent.there_already)},
                {"failed", std::to_string(sent.failed)},

@@ -23,9 +23,8 @@ constexpr std::size_t history_count_default = 100;
 
 const actor_value& actor_argument(lua_State* in, int index, std::string_view called) {
   if (const auto* one = actor_at(in, index)) return *one;
-  raise_invalid(
-      in, "wrong_type",
-      "write a colon before " + std::string(called) + ", as in cart(\"alice\"):" + std::string(called) + "{…}");
+  raise_invalid(in, "wrong_type",
+                "write a colon before " + std::string(called) + ", as in TYPE(id):" + std::string(called) + "{…}");
 }
 
 /// What it has besides its commands.

@@ -315,14 +315,14 @@ end
 
 local overview = [[
 %s
-  help(cart), help("cart.add_item"), help(sagas) show details
+  help(TYPE), help("TYPE.COMMAND"), help(QUERY) show details
 
-  cart("alice"):add_item{sku = "MUG-1"}      a command; cart("alice").state, .version, .exists, :history()
-  await(order(id), function(o) return o.status == "paid" end, 5)
-  watch("ecommerce.order.*", function(e) … end)      events("cart", 5) to iterate over them
+  TYPE(id):COMMAND{field = value}            a command; TYPE(id).state, .version, .exists, :history()
+  await(TYPE(id), function(state) return state.status == "done" end, 5)
+  watch("TYPE", function(e) … end)           new events; events("TYPE", 5) to iterate over them
   parallel(100, function(i) … end)           concurrent calls; results and errors by index
   as("bob", function() … end)                for another principal; tenant("acme", function() … end)
-  expect(actual, value), expect(actual, "<", value, message), expect_error("cart_empty", function() … end)
+  expect(actual, value), expect(actual, "<", value, message), expect_error(code, function() … end)
   money(12.50, "USD"), usd "12.50", at "2026-12-17T10:00:00Z", now(), seconds(5), days(30)
   start_saga(name, id, input), signal_saga(name, id, signal, payload), cancel_saga(name, id, reason), show_saga(name, id)
   schedules(), schedule("billing"):pause(), :resume(), :trigger()

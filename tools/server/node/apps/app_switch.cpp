@@ -65,6 +65,18 @@ app_record::names omitted_types(const std::vector<domain>& hosted, const rpc::re
   return types;
 }
 
+/// Stored data under names that both the user and an application want.
+struct name_conflicts {
+  std::vector<std::string> data;
+  app_names apps;
+
+  void add(const domain& part, std::string description) {
+    data.push_back(std::move(description));
+    for (const auto& app : part.apps)
+      if (std::ranges::count(apps, app) == 0) apps.push_back(app);
+  }
+};
+
 class switch_planner {
  public:
   switch_planner(const std::vector<domain>& hosted, const rpc::received_contracts* stored, const log_scanner& scan,
@@ -82,8 +94,9 @@ class switch_planner {
     for (const auto& name : omitted_types(hosted_, stored_)) BV_TRY(reserve_type(name));
     for (const auto& part : hosted_) {
       if (!part.apps.empty()) BV_TRY(switch_on(part));
-      if (!part.choice) BV_TRY(check_user_domain(part));
+      if (!part.choice) check_user_domain(part);
     }
+    BV_TRY(report_conflicts());
     return std::move(planned_);
   }
 
@@ -147,14 +160,16 @@ class switch_planner {
       if (const auto* const stored = stored_contract(name); !stored || have_same_origin(*stored, type->contract()))
         continue;
       BV_ASSIGN(const auto* log, contents());
-      if (log->types.contains(name)) return used_by_user(part, "entities of your own type '" + name + "'");
-      planned_.unused_contracts.insert(name);
+      if (log->types.contains(name))
+        used_by_user_.add(part, "entities of your own type '" + name + "'");
+      else
+        planned_.unused_contracts.insert(name);
     }
     for (const auto& name : saga_names_of(part)) {
       planned_.record.sagas.erase(name);
       if (planned_.record.user_sagas.erase(name) == 0) continue;
       BV_ASSIGN(const auto* log, contents());
-      if (log->sagas.contains(name)) return used_by_user(part, "runs of your own saga '" + name + "'");
+      if (log->sagas.contains(name)) used_by_user_.add(part, "runs of your own saga '" + name + "'");
     }
     for (const auto& view : part.views)
       if (planned_.record.user_read_models.erase(view.rules->name()) > 0)
@@ -162,16 +177,16 @@ class switch_planner {
     return {};
   }
 
-  result<void> check_user_domain(const domain& own) {
+  void check_user_domain(const domain& own) {
     auto& record = planned_.record;
     for (const auto& off : choice_.off) {
       for (const auto& type : own.aggregates)
         if (const auto& name = type->contract().name();
             record.types.contains(name) && find_domain_of(choice_.off, name) == &off)
-          return used_by_app(off, "entities of the type '" + name + "'");
+          used_by_app_.add(off, "entities of the type '" + name + "'");
       for (const auto& saga : own.definitions) {
         if (std::ranges::count(off.definitions, saga.name, &sagas::definition::name) == 0) continue;
-        if (record.sagas.contains(saga.name)) return used_by_app(off, "runs of the saga '" + saga.name + "'");
+        if (record.sagas.contains(saga.name)) used_by_app_.add(off, "runs of the saga '" + saga.name + "'");
         record.user_sagas.insert(saga.name);
       }
       for (const auto& view : own.views) {
@@ -181,20 +196,19 @@ class switch_planner {
         if (is_shared && record.user_read_models.insert(name).second) planned_.foreign_read_models.insert(name);
       }
     }
-    return {};
   }
 
-  [[nodiscard]] tl::unexpected<error> used_by_user(const domain& part, const std::string& data) const {
+  result<void> report_conflicts() const {
+    if (!used_by_user_.data.empty())
+      return failure(error_kind::conflict, "app_data_conflict",
+                     "the data directory has " + join(used_by_user_.data, ", ") +
+                         ", and an application has the same name. Set [node] apps to a list without " +
+                         join(used_by_user_.apps, " and ") + "; the last start had " + to_toml_list(were_on_),
+                     "[node] apps");
+    if (used_by_app_.data.empty()) return {};
     return failure(error_kind::conflict, "app_data_conflict",
-                   "the data directory has " + data +
-                       ", and an application has the same name. Set [node] apps to a list without " +
-                       join(part.apps, " and ") + "; the last start had " + to_toml_list(were_on_),
-                   "[node] apps");
-  }
-
-  static tl::unexpected<error> used_by_app(const domain& part, const std::string& data) {
-    return failure(error_kind::conflict, "app_data_conflict",
-                   "the data directory has " + data + " of the application " + join(part.apps, " or ") +
+                   "the data directory has " + join(used_by_app_.data, ", ") + " of the application " +
+                       join(used_by_app_.apps, " or ") +
                        ", which are kept while it is off. Give yours another name, or use a new data directory",
                    "[node] apps");
   }
@@ -206,6 +220,7 @@ class switch_planner {
   const app_names were_on_;
   app_switch planned_;
   std::optional<log_contents> contents_;
+  name_conflicts used_by_user_, used_by_app_;
 };
 
 }  // namespace

@@ -135,6 +135,8 @@ void shard_links::on_link_up(const node_hello& to) {
     const std::lock_guard lock(mutex_);
     reached_[to.node] = to;
     heartbeats_missed_[to.node] = 0;
+    if (const auto seen = rivals_.find(to.node); seen != rivals_.end() && seen->second.address == to.address)
+      rivals_.erase(seen);
     if (to.cluster != 0) expelled_ = false;
   }
   if (to.cluster == 0) return membership_.waits(to);
@@ -152,7 +154,6 @@ void shard_links::on_link_down(node_id to) {
     const std::lock_guard lock(mutex_);
     reached_.erase(to);
     heartbeats_missed_.erase(to);
-    rivals_.erase(to);
   }
   if (ephemeral_) ephemeral_->on_link_down(to);
   tell_all({to, false});

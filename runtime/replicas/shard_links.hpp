@@ -147,8 +147,13 @@ class shard_links final : public interconnect_listener, public gossip {
   /// Another process that says it is a node that is reached elsewhere.
   struct rival {
     std::string address;
-    unsigned heartbeats = 0;  ///< of the one that is reached, heard since this one was met
+    unsigned heartbeats = 0;     ///< of the one that is reached, heard since this one was met
+    timestamp rejected_at = {};  ///< the last time that it was rejected in favour of that one
   };
+  /// After this many, the rival is probably a copy, and may lack what the original has acknowledged. It is not admitted
+  /// for `rival_hold` after the original's link has ended, because the original may only be restarting or cut off.
+  static constexpr unsigned heartbeats_of_suspicion = 5;
+  static constexpr duration rival_hold = std::chrono::seconds{60};
   /// So many heartbeats are no leftovers of a process that has died: both live.
   static constexpr unsigned heartbeats_of_proof = 40;
 
@@ -192,7 +197,7 @@ class shard_links final : public interconnect_listener, public gossip {
   unsigned ticks_apart_ = 0;                       ///< since all members were reached
   bool was_member_ = false;                        ///< as the log says
   bool expelled_ = false;
-  std::map<node_id, rival> rivals_;  ///< of those that are reached
+  std::map<node_id, rival> rivals_;
   std::function<frames::node_status()> own_status_ = [] { return frames::node_status{}; };
   std::function<std::string(std::uint64_t)> own_facts_;
   std::function<void(const error&)> on_expelled_;

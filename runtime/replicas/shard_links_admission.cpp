@@ -61,12 +61,24 @@ result<void> shard_links::admit_one_process(const node_hello& other, const membe
   bool proven = false;
   {
     const std::lock_guard lock(mutex_);
+    const auto now = time_.now();
+    std::erase_if(rivals_, [&](const auto& entry) { return now - entry.second.rejected_at > rival_hold; });
     const auto known = reached_.find(other.node);
-    if (known == reached_.end() || known->second.address == other.address) return {};
+    if (known == reached_.end()) {
+      const auto seen = rivals_.find(other.node);
+      const bool is_suspected = seen != rivals_.end() && seen->second.address == other.address &&
+                                seen->second.heartbeats >= heartbeats_of_suspicion && member.address != other.address;
+      if (!is_suspected || mutated("suspected-copy-admitted")) return {};
+      return failure(error_kind::conflict, "node_id_taken",
+                     "the node at " + other.address + " has run beside node " + other.name +
+                         ", so its data directory is probably a copy; stop it, and start the original");
+    }
+    if (known->second.address == other.address) return {};
     reached_at = known->second.address;
     if (member.address != other.address) {
       auto& seen = rivals_[other.node];
       if (seen.address != other.address) seen = {other.address};
+      seen.rejected_at = now;
       // Until it has read the log, this node may not know yet where the other one is.
       proven = seen.heartbeats >= heartbeats_of_proof && self_.members_version > 0;
     }

@@ -77,6 +77,8 @@ std::vector<mutant> regression_mutants() {
       {"stalled-leader-stays", "A leader whose disk has stalled keeps its followers from electing another.", "awaited"},
       {"delayed-heartbeat-trusted", "The delay of a heartbeat counts as an offset of the sender's clock.",
        "no_false_alarm"},
+      {"suspected-copy-admitted", "A copy that has run beside a member is admitted as soon as that member restarts.",
+       "mistakes_reported"},
       {"stalled-configuration-ignored",
        "A leader whose disk stalls on a membership entry keeps its followers from electing another.", "awaited"},
       {"voters-lose-quorum", "A leader changes the voters although a quorum of the new ones is unreachable.",

@@ -116,6 +116,7 @@ void runner::committed(observed_record record) {
 
 /// Puts those that are new into the trace, whoever found them.
 void runner::tell_violations() {
+  if (operator_.audit().has_reported_fork()) outcome_.violations.resize(told_);
   for (; told_ < outcome_.violations.size(); ++told_)
     outcome_.what_happened.add(now(), trace_kind::check, outcome_.violations[told_].invariant,
                                outcome_.violations[told_].what);

@@ -151,7 +151,8 @@ void replica_book::vote(std::uint64_t voter, std::uint64_t candidate, const shar
 
 void replica_book::lead(std::uint64_t node, const shard_term& in) {
   const auto [leader, is_new] = leaders_.try_emplace(in, node);
-  if (is_forgotten(in)) return;
+  if (is_forgotten(in)) excused_leaders_.emplace(in, node);
+  if (excused_leaders_.contains({in, node})) return;
   if (leader->second != node)
     broken_(breach::one_leader_a_term, name_of(leader->second) + " and " + name_of(node) + " both lead " + text_of(in));
   if (!is_new || in.second <= bootstrap_term) return;

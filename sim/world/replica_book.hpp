@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <set>
 #include <string>
 #include <string_view>
 #include <tuple>
@@ -57,6 +58,8 @@ class replica_book {
   [[nodiscard]] bool has_rollbacks() const { return !rollbacks_.empty(); }
   /// The disk of a starting node shows that the log is committed up to `through`.
   void remembers(std::uint64_t node, storage::shard_id shard, storage::log_index through);
+  /// Whether batches were lost while two processes voted as one member. Either history can then win.
+  [[nodiscard]] bool has_fork() const { return has_fork_; }
   /// Whether the node considers a lost batch committed.
   [[nodiscard]] bool is_diverged(std::uint64_t node) const;
   /// `handler` is told that the committed batches from an index on are lost, before others replace them.
@@ -125,9 +128,11 @@ class replica_book {
   std::map<shard_term, std::map<std::uint64_t, std::uint64_t>> votes_;  ///< candidates by voter
   std::map<shard_term, std::uint64_t> leaders_;
   std::map<replica, rollback> rollbacks_;
+  std::set<std::pair<shard_term, std::uint64_t>> excused_leaders_;  ///< of terms that a voter has forgotten
   std::map<replica, storage::log_index> known_committed_;
   std::map<replica, storage::log_index> diverged_from_;
   std::multimap<place, batch> lost_;
+  bool has_fork_ = false;
   std::function<void(storage::shard_id, storage::log_index)> on_loss_ = [](storage::shard_id, storage::log_index) {};
 };
 

@@ -25,6 +25,7 @@ void alarm_audit::watch_duplicate(const sim_node* duplicate) {
   duplicate_ = duplicate;
   if (duplicate != nullptr) last_duplicate_ = duplicate;
   original_was_reachable_ = true;
+  known_copy_ = {};
 }
 
 void alarm_audit::forget_mistakes() {
@@ -53,8 +54,11 @@ void alarm_audit::check_alarms() {
     const auto raised = node->raised_alarms();
     const bool has_duplicate =
         last_duplicate_ != nullptr && last_duplicate_->is_admitted_duplicate() && last_duplicate_->id() == node->id();
-    if (raised.quarantined)
-      check_alarm(*node, "replica_diverged", has_duplicate || world_.replicas().is_diverged(node->id().value));
+    if (raised.quarantined) {
+      const bool is_expected = has_duplicate || world_.replicas().is_diverged(node->id().value);
+      has_reported_fork_ = has_reported_fork_ || (!is_expected && world_.replicas().has_fork());
+      check_alarm(*node, "replica_diverged", is_expected || has_reported_fork_);
+    }
     if (raised.disputed) check_alarm(*node, "replicas_disagree", world_.replicas().has_rollbacks());
     if (raised.clock_skewed) check_alarm(*node, "clock_skewed", explains_clock_alarm(*node));
     if (raised.expelled) check_alarm(*node, "data_folder_copied", has_duplicate);
@@ -95,6 +99,17 @@ void alarm_audit::check_clock_reported() {
     if (wrong_clock_->leads(shard)) unreported(wrong_clock_->name() + " still leads a shard with its wrong clock");
 }
 
+/// The members remember a copy that has run beside the original, unless they restart.
+void alarm_audit::check_duplicate_rejected() {
+  constexpr duration noticed_after = std::chrono::seconds{1}, remembered_for = std::chrono::seconds{30};
+  const auto now = world_.time().now();
+  const auto peer_lives = lives_ - world_.nodes()[duplicate_->number()]->life();
+  if (original_was_reachable_ && undisturbed_for() >= noticed_after) known_copy_ = {now + remembered_for, peer_lives};
+  const bool is_remembered = now < known_copy_.until && peer_lives == known_copy_.peer_lives;
+  if (duplicate_->is_admitted_duplicate() && (original_was_reachable_ || is_remembered))
+    unreported(duplicate_->name() + " was admitted although it has run beside the original");
+}
+
 void alarm_audit::check_deadlines() {
   check_alarms();
   std::uint64_t lives = 0;
@@ -107,8 +122,7 @@ void alarm_audit::check_deadlines() {
   for (const auto& node : world_.nodes()) check_quarantine(*node, is_overdue);
   if (wrong_clock_ != nullptr && is_overdue) check_clock_reported();
   if (duplicate_ == nullptr) return;
-  if (duplicate_->is_admitted_duplicate() && original_was_reachable_)
-    unreported(duplicate_->name() + " was admitted although the original is reachable");
+  check_duplicate_rejected();
   if (duplicate_->raised_alarms().expelled)
     reported(*duplicate_, "data_folder_copied");
   else if (is_overdue && !world_.nodes()[duplicate_->number()]->raised_alarms().expelled)

@@ -40,6 +40,8 @@ class alarm_audit {
 
   void reported(const sim_node& node, const std::string& code);
   void unreported(const std::string& what) { violate("mistakes_reported", what); }
+  /// Whether a node was quarantined for a fork in which the nodes have kept another history than the checkers follow.
+  [[nodiscard]] bool has_reported_fork() const { return has_reported_fork_; }
   /// The error codes that the nodes have reported.
   [[nodiscard]] const std::set<std::string>& reports() const { return reports_; }
 
@@ -50,12 +52,18 @@ class alarm_audit {
   [[nodiscard]] bool is_disturbed() const;
   void check_quarantine(sim_node& node, bool is_overdue);
   void check_clock_reported();
+  void check_duplicate_rejected();
 
   const plan& what_;
   world& world_;
   trace& log_;
   const violation_handler violated_;
   timestamp undisturbed_since_;
+  struct {
+    timestamp until;
+    std::uint64_t peer_lives = 0;
+  } known_copy_;
+  bool has_reported_fork_ = false;
   std::uint64_t lives_ = 0;  ///< the sum over all nodes
   sim_node* wrong_clock_ = nullptr;
   const sim_node* last_wrong_clock_ = nullptr;

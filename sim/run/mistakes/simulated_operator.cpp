@@ -183,8 +183,7 @@ result<void> simulated_operator::begin(const second_copy_fault& mistake, sim_nod
     auto& duplicate = *std::exchange(duplicate_, nullptr);
     duplicate.crash(unsynced::lost);
     audit_.watch_duplicate(nullptr);
-    // If both have voted, neither directory has all of the member's promises.
-    return duplicate.is_admitted_duplicate() ? replace(node) : result<void>{};
+    return node.raised_alarms().expelled ? replace(node) : result<void>{};
   });
   return {};
 }

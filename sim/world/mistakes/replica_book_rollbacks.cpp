@@ -70,6 +70,7 @@ bool replica_book::follows_history(std::uint64_t node, const place& where, const
   if (!has_rollbacks()) return true;
   const auto current = committed_.find(where);
   if (current == committed_.end() || is_same(current->second, told)) return true;
+  has_fork_ = has_fork_ || std::ranges::any_of(rollbacks_, [](const auto& entry) { return entry.second.is_duplicate; });
   const auto [first, last] = lost_.equal_range(where);
   if (std::none_of(first, last, [&](const auto& entry) { return is_same(entry.second, told); })) {
     if (is_at_risk(where, current->second)) {

@@ -54,8 +54,20 @@ TEST_CASE("shard links: a node that moves is let in as soon as nobody is reached
   links_world here;
   here.links.on_link_up(test::hello_of(2, 7));
   CHECK_FALSE(here.links.admit(elsewhere(2, "elsewhere")));
+  hear_heartbeats(here, 2, 4);  // the last ones of the process that has ended
+  here.links.on_link_down(node_id{2});
+  CHECK(here.links.admit(elsewhere(2, "elsewhere")));
+}
+
+TEST_CASE("shard links: a process that has run beside a member takes its place only after a minute without it") {
+  links_world here;
+  here.links.on_link_up(test::hello_of(2, 7));
+  CHECK_FALSE(here.links.admit(elsewhere(2, "elsewhere")));
   hear_heartbeats(here, 2, 50);
   here.links.on_link_down(node_id{2});
+  CHECK(here.links.admit(elsewhere(2, "elsewhere")).error().code == "node_id_taken");
+  CHECK(here.links.admit(test::hello_of(2, 7)));
+  here.time.advance(std::chrono::seconds{61});
   CHECK(here.links.admit(elsewhere(2, "elsewhere")));
 }
 

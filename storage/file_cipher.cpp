@@ -233,8 +233,8 @@ result<void> check_folder_key(const std::string& folder, const file_cipher* ciph
   }
   if (!head || !file_cipher::is_sealed(*head)) return {};
   return failure(error_kind::invalid, "data_encrypted",
-                 "the directory is encrypted: specify the key file in [storage] encryption_key_file or with "
-                 "--encryption-key-file",
+                 "the directory is encrypted: give a node its key file in [storage] encryption_key_file, and any other "
+                 "command with --encryption-key-file",
                  folder);
 }
 

@@ -25,6 +25,7 @@ PATTERNS = [re.compile(pattern) for pattern in (
     r'\bwrong\("(plan_\w+)",',
     rf"(?<!return )(?<!: )\bgive_up\({ARGUMENT},",
     r'"(region_(?:handover_aborted|history_differs|two_primaries))"',  # reported in the status
+    r'\{"(log_damaged|replicas_disagree|settings_differ)",',  # the doctor's findings
 )]
 COMMENT_LINE = re.compile(r"^[ \t]*(?://|# |--).*", re.M)
 ENTRY = r"^\| `(\w+)` \| \S.* \| \S.* \|\n"

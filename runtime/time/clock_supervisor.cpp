@@ -111,6 +111,18 @@ result<void> clock_supervisor::accept() {
   const std::lock_guard lock(mutex_);
   update();
   if (fault_ == fault::outvoted) return failure(error_kind::conflict, "clock_skewed", problem());
+  // Members with different times would expire each other's idempotency keys.
+  const auto disagrees = [this](const auto& entry) {
+    return entry.second.verified_origin && !is_near(*entry.second.verified_origin, current_.machine_origin);
+  };
+  if (member_count_ > 1 && votes_.all().empty())
+    return failure(error_kind::conflict, "clock_skewed",
+                   "no other member is reachable to compare the clock with; a wrong clock can make certificates "
+                   "appear expired. Correct the clock, or start another member");
+  if (std::ranges::any_of(votes_.all(), disagrees))
+    return failure(error_kind::conflict, "clock_skewed",
+                   "another member uses a confirmed time that differs from this machine's clock. Correct the clock "
+                   "that is wrong: a time is accepted as soon as a majority of the machines has it");
   step_to(current_.machine_origin, "an operator has accepted the machine's clock");
   is_verified_ = true;
   update();
@@ -240,6 +252,8 @@ std::string clock_supervisor::problem() const {
       fault_ == fault::jumped     ? ", compared with node time. The node ignores it and deletes nothing"
       : fault_ == fault::disputed ? ", compared with a peer, and no majority decides. The node does not lead"
                                   : ", compared with the primary region. The node deletes nothing";
+  if (fault_ == fault::jumped && member_count_ > 1)
+    return text + detail + " until you correct the clock, or a majority of the machines has the new time";
   return text + detail + ". Correct the clock, or run `bv admin clock accept` if it is right";
 }
 

@@ -67,6 +67,7 @@ result<std::shared_ptr<derived_db>> open_derived(const store_options& options, l
     return open_temporary_derived(options);
   BV_ASSIGN(const auto log_identity, log.identity());
   const auto folder = derived_folder(options);
+  if (!may_exist(folder + "/CURRENT")) std::filesystem::remove_all(folder, ignored);  // the other files are useless
   BV_ASSIGN(std::shared_ptr<derived_db> db, derived_db::open(folder, options));
   BV_ASSIGN(const auto origin, db->origin());
   std::string reason;
@@ -148,7 +149,9 @@ result<store> open_checked_store(const store_options& options, folder_lock lock,
   if (options.on_files_lost)
     journal.watch_files([report = options.on_files_lost](error problem) {
       problem.kind = error_kind::unavailable;
-      problem.message += ". Replace this node if it has peers, or else restore a backup";
+      problem.message +=
+          ". If the files are back in place, restart the node. Otherwise replace it if it has peers, or restore a "
+          "backup";
       report(problem);
       return problem;
     });
@@ -158,6 +161,7 @@ result<store> open_checked_store(const store_options& options, folder_lock lock,
 }  // namespace
 
 result<store> open_rocks_store(const store_options& options) {
+  BV_TRY(check_not_backup(options.folder));
   BV_ASSIGN(auto lock, folder_lock::take(options.folder));
   BV_ASSIGN(const auto survey, check_directory(options));
   auto opened = open_checked_store(options, std::move(lock), survey);

@@ -8,6 +8,8 @@
 #include <cerrno>
 #include <filesystem>
 
+#include "storage/backup/manifest.hpp"
+
 namespace bv::storage {
 namespace {
 
@@ -117,7 +119,18 @@ result<void> remove_inventory(const std::string& data_dir) {
   return set_presence(inventory_path(data_dir), false, nullptr);
 }
 
+/// Earlier releases started on a backup, so a directory that has been used since stays a data directory.
+result<void> check_not_backup(const std::string& folder) {
+  if (!is_present(folder + "/" + manifest_name) || is_present(folder + "/LOCK") || is_present(folder + "/derived"))
+    return {};
+  return failure(error_kind::conflict, "data_dir_is_backup",
+                 "this is a backup, and opening it as a data directory would damage it; create a data directory from "
+                 "it with `bv admin restore`",
+                 folder);
+}
+
 result<directory_survey> survey_directory(const store_options& options) {
+  BV_TRY(check_not_backup(options.folder));
   constexpr int attempts_max = 3;
   for (int attempt = 1;; ++attempt) {
     const auto stored = read_inventory(options.folder);

@@ -33,4 +33,7 @@ result<directory_survey> survey_directory(const store_options& options);
 /// that catches up counts as a single node, and any other is checked only for missing files.
 result<directory_survey> check_directory(const store_options& options);
 
+/// Error `data_dir_is_backup`. The functions above call it too, but taking the lock would already change a backup.
+result<void> check_not_backup(const std::string& folder);
+
 }  // namespace bv::storage

@@ -72,6 +72,20 @@ class data_directory_test(unittest.TestCase):
                 self.assertIn(part, output)
         self.assertEqual(contents(node), before)
 
+    def test_a_backup_is_not_opened_as_a_data_directory(self):
+        node, mistaken = self.single(), self.single("mistaken")
+        self.assertIn("starts empty", self.bv("node", "--check", env=node.environment()))
+        write(node.start(), 1)
+        self.assertIn("starts empty", node.log)
+        self.assertNotIn("starts empty", self.bv("node", "--check", env=node.environment()))
+        self.admin(node, "backup", "--to", data(mistaken))
+        self.assert_rejected(mistaken, "data_dir_is_backup", "bv admin restore")
+        self.assertIn("data_dir_is_backup", self.bv("repl", "--embedded", "--data-dir", data(mistaken), "-", code=1))
+        self.bv("admin", "verify", "--from", data(mistaken))
+        node.stop()
+        delete(node, "derived/CURRENT")
+        self.assertEqual(quantity(node.start()), 1)
+
     def test_only_its_own_config_opens_the_directory_of_a_member(self):
         member = self.cluster("a").start().nodes["a"]
         write(member, 2)

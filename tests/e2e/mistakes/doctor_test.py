@@ -76,6 +76,8 @@ class DoctorTest(unittest.TestCase):
         admin(*renew)
         self.assertEqual(findings(a), set())
         self.assertIn("authority_expiring@a@b@c", findings(a, "--certificate-days", 10000))
+        (c.folder / "data/cluster.json").unlink()
+        self.assertEqual(findings(a), {"identity_missing@c"})
         c.kill()
         eventually("only the dead member is reported", lambda: findings(a) == {"member_unreachable@c"})
         self.assertIn(("node", ["c"]), [(entry["check"], entry["nodes"]) for entry in examine(a)["unchecked"]])

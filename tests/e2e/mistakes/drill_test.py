@@ -197,7 +197,13 @@ class drill_test(unittest.TestCase):
         self.check_rejected(drill, "drill_required")
         stripe.connections = 0
         self.start(drill)
-        eventually("the drill has tried the provider", lambda: "this node is a drill; see" in drill.log)
+        (run,) = drill.request("GET", "/api/sagas").json["items"]
+
+        def attempts():
+            return drill.request("GET", "/api/sagas/" + run["id"]).json["steps"][0]["failedAttempts"]
+
+        before = attempts()
+        eventually("the drill has tried the provider", lambda: attempts() > before)
         self.assertEqual(stripe.connections, 0)
 
 

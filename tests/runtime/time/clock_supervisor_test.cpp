@@ -173,6 +173,23 @@ TEST_CASE("clock supervisor: two members that start with different clocks wait f
   CHECK(!cluster.nodes[1].supervisor->is_skewed());
 }
 
+TEST_CASE("clock supervisor: an operator cannot accept a jump that the only reachable member has not seen") {
+  three_members cluster({}, 2);
+  cluster.exchange();
+  cluster.first.wall.advance(far);
+  cluster.exchange();
+  CHECK(!cluster.first.supervisor->accept());
+  CHECK(cluster.first.error_s() == 0);
+}
+
+TEST_CASE("clock supervisor: an operator cannot accept a jump of a member that reaches no other") {
+  three_members cluster({}, 1);
+  cluster.first.wall.advance(far);
+  cluster.exchange();
+  CHECK(!cluster.first.supervisor->accept());
+  CHECK(cluster.first.error_s() == 0);
+}
+
 TEST_CASE("clock supervisor: no delays and no jumps of one clock change node time or accuse another node") {
   for (std::uint64_t seed = 1; seed <= 50; ++seed) {
     CAPTURE(seed);

@@ -33,7 +33,7 @@ codes reports_of(const plan& what) {
 
 bool is_rejected(const plan& what, const char* text) {
   const auto problems = check_mistakes(what);
-  return problems.size() == 1 && problems.front().message.find(text) != std::string::npos && !run(what, {});
+  return problems.size() == 1 && problems.front().message.find(text) != std::string::npos && !bv::sim::run(what, {});
 }
 
 TEST_CASE("mistakes: a member reports each with its own code") {

@@ -133,9 +133,11 @@ void print_restored(const restore_command_options& asked, const json::object& sa
   std::printf("%s %llu events, %llu left out, through the cursor %s\n",
               asked.verify_only ? "would restore" : "restored", number(said, "events"), number(said, "events_left_out"),
               said.at("cursor").as_string().c_str());
+  std::error_code unknown;
+  const bool is_drill = std::filesystem::exists(asked.data_dir + "/" + storage::drill_file, unknown);
   if (!asked.verify_only)
     std::printf("start the node with %sBV_NODE_DATA_DIR=%s: it rebuilds the derived store, then serves\n",
-                asked.is_drill ? "--drill and " : "", asked.data_dir.c_str());
+                is_drill ? "--drill and " : "", asked.data_dir.c_str());
 }
 
 }  // namespace

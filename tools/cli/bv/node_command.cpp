@@ -7,6 +7,7 @@
 #include <chrono>
 #include <csignal>
 #include <cstdio>
+#include <filesystem>
 #include <string_view>
 
 #include "base/version.hpp"
@@ -31,6 +32,14 @@
 
 namespace bv::tools {
 namespace {
+
+/// A misspelled path or a missing mount also looks like a first start.
+constexpr const char* new_directory_text = "the data directory has no event log yet, so the node starts empty";
+
+bool has_log(const node_config& config) {
+  std::error_code unknown;
+  return std::filesystem::exists(config.node.data_dir + "/log", unknown);
+}
 
 /// Why a node does not go on: a signal, or what it needs.
 struct ending {
@@ -242,6 +251,7 @@ int run_node_command(const node_command_options& options) {
     }
     std::printf("the config is valid: node %s, http %s, data in %s\n", config->node.id.c_str(),
                 to_text(config->of<http::settings>().listen).c_str(), config->node.data_dir.c_str());
+    if (!has_log(*config)) std::printf("%s\n", new_directory_text);
     return exit_done;
   }
 
@@ -253,6 +263,7 @@ int run_node_command(const node_command_options& options) {
   log.write(log_level::info, "node", "starting",
             {{"id", config->node.id}, {"version", BV_VERSION}, {"data_dir", config->node.data_dir}});
   if (!prepared) return fail(log, report, prepared.error());
+  if (!has_log(*config)) log.write(log_level::info, "node", new_directory_text, {{"data_dir", config->node.data_dir}});
   if (options.is_drill)
     log.write(log_level::warning, "node",
               "this is a drill: outgoing connections fail, and [cluster] seeds, [region] and [backup] have no effect");

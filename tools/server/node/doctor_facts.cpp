@@ -56,7 +56,8 @@ void running_node::parts::start_doctor(const node_config& started_with) {
     auto facts = doctor::read_file_facts(started_with, whole, cipher.get(), time.now());
     auto& conditions = facts.conditions;
     const auto clock = supervisor.status();
-    facts.clock_offset = clock.offset;
+    // Of two clocks, either can be the wrong one.
+    facts.clock_offset = clock.peers.size() == 1 && !clock.is_skewed ? -clock.peers.begin()->second : clock.offset;
     if (clock.is_skewed) conditions.push_back({"clock_skewed", clock.problem});
     if (!seat.links && !region) facts.unchecked["clock"] = "a single node has no other clock to compare with";
     for (auto& text : reload.ignored_settings()) conditions.push_back({"setting_ignored", std::move(text)});

@@ -192,6 +192,8 @@ std::span<const sharing_rule> sharing_rules() {
       {{"auth", "mode"}, sharing_scope::both_regions},
       {{"auth", "operators"}},
       {{"access", "url provider sign_up guests issuers tenants roles key_days key_notice_s"}},
+      {{"node", "clock_tolerance_ms"}},
+      {{"storage", "durability"}},
       {{"cluster", "dead_node_timeout_s"}},
       {{"region", "name number deployment writes"}},
       {{"backup", "url schedule zone keep keep_days"}},

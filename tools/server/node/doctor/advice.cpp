@@ -5,15 +5,18 @@
 namespace bv::tools::doctor {
 
 advice advice_for(std::string_view code) {
+  constexpr std::string_view without_quorum =
+      "start the missing nodes, or check the network; if a majority of the voters is lost, run `bv admin backup "
+      "--as-is` on a remaining node, and restore the cluster from that";
   static constexpr advice known[] = {
       {"too_few_voters", "join nodes until there are at least 3, then run `bv admin replicas N` with N of 3 or more"},
-      {"shard_without_leader", "start the missing nodes; `bv admin shards` lists the voters"},
+      {"shard_without_leader", without_quorum},
       {"member_unreachable",
-       "start the node, or check its network; if its disk is lost, also run `bv admin replace NODE`"},
+       "start the node, or check its network and clock; if only its disk is lost, also run `bv admin replace NODE`"},
       {"member_slow", "check whether the node's disk or a network file system is stalled"},
       {"member_behind", "check the node's disk and network, and restart no other node until it has caught up"},
-      {"no_majority", "start the missing nodes, or check the network"},
-      {"no_leader", "start the missing nodes; `bv admin shards` lists the voters"},
+      {"no_majority", without_quorum},
+      {"no_leader", without_quorum},
       {"recovering", "wait, and do not restart the node"},
       {"replicas_differ", "run `bv admin replicas N`, or correct [cluster] replicas and restart the node",
        "[cluster] replicas differs from the number that the cluster uses"},
@@ -28,6 +31,8 @@ advice advice_for(std::string_view code) {
       {"disk_full", "free space or enlarge the disk; do not delete files in the data directory"},
       {"disk_nearly_full", "free space or enlarge the disk; do not delete files in the data directory"},
       {"disk_full_soon", "enlarge the disk, move other files elsewhere, or delete old events with [retention]"},
+      {"data_dir_unusable", "correct the directory's owner and permissions, or mount it for writing"},
+      {"identity_missing", "put the file back before the node's next start, or replace the node"},
       {"disk_failed", "check or replace the disk, then restart the node"},
       {"journal_corrupt",
        "restart a member with an empty directory and run `bv admin replace NODE`; restore a single node"},

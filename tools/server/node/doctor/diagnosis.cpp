@@ -157,12 +157,15 @@ class rule_run {
   }
 
   void check_backups() {
-    timestamp newest;
+    timestamp newest, future;
     for (const auto& [id, node] : facts_.nodes)
-      for (const auto time : {node.local_backup, node.bucket_backup})
-        if (time <= facts_.now + backup_ahead_max) newest = std::max(newest, time);
-    const auto summary =
-        newest == timestamp{} ? "no backup is known" : "the newest backup is from " + time_text(newest);
+      for (const auto time : {node.local_backup, node.bucket_backup}) {
+        auto& latest = time <= facts_.now + backup_ahead_max ? newest : future;
+        latest = std::max(latest, time);
+      }
+    const auto summary = newest != timestamp{}   ? "the newest backup is from " + time_text(newest)
+                         : future != timestamp{} ? "the last backup is dated in the future, so its age is unknown"
+                                                 : "no backup is known";
     if (newest >= facts_.now - hours{limits_.backup_hours})
       pass("backup", {}, summary);
     else if (facts_.is_passive)

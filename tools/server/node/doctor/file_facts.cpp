@@ -1,9 +1,12 @@
 #include "tools/server/node/doctor/file_facts.hpp"
 
+#include <unistd.h>
+
 #include <algorithm>
 #include <filesystem>
 
 #include "protocols/cluster/certificates/certificate_facts.hpp"
+#include "tools/server/node/data_folder/opening.hpp"
 #include "tools/server/node/doctor/history.hpp"
 #include "tools/server/node/encryption/key_usage.hpp"
 #include "tools/server/node/telemetry/background_meter.hpp"
@@ -58,6 +61,10 @@ node_facts read_file_facts(const node_config& config, const program& hosted, con
   const auto& data_dir = config.node.data_dir;
   node_facts facts{.local_backup = read_last_backup(data_dir),
                    .disk_growth_bytes_per_day = growth_bytes_per_day(read_disk_history(data_dir, now))};
+  if (::access(data_dir.c_str(), W_OK) != 0)
+    facts.conditions.push_back({"data_dir_unusable", "the node cannot write to its data directory"});
+  if (const auto opening = checked_store_options(config); !opening && opening.error().code == "identity_missing")
+    facts.conditions.push_back({"identity_missing", "cluster.json is missing from the data directory"});
   std::error_code unknown;
   if (const auto space = std::filesystem::space(data_dir, unknown); !unknown) {
     facts.disk_bytes = static_cast<std::int64_t>(space.capacity);

@@ -255,7 +255,12 @@ class change_operation final : public admin::operation {
       if (said) return said->version;
       const auto why = said.error().kind;
       const bool later = why == error_kind::unavailable || why == error_kind::timeout || why == error_kind::overloaded;
-      if (!later || std::chrono::steady_clock::now() > until) return failure(said.error());
+      const bool is_late = std::chrono::steady_clock::now() > until;
+      if (is_late && said.error().code == "no_leader")
+        return failure(why, "no_leader",
+                       "the membership cannot change without a majority of the voters. Start the missing nodes; if "
+                       "they are lost, run `bv admin backup --as-is` here, and restore the cluster from that");
+      if (!later || is_late) return failure(said.error());
       BV_TRY(wait(of_.cluster(), now));
     }
   }

@@ -20,6 +20,8 @@ TEST_CASE("shared settings: the keys that differ are named") {
   CHECK(differences("retention.keep = ['cart 90d']", "shop.reorder_point = 1") ==
         "[retention] keep, [shop] reorder_point");
   CHECK(differences("limits.per_day = ['10 USD']", "limits.per_day = ['100.00 USD']") == "[limits] per_day");
+  CHECK(differences("node.clock_tolerance_ms = 604800000", "storage.durability = 'os'") ==
+        "[node] clock_tolerance_ms, [storage] durability");
   CHECK(differences("auth.operators = []", "") == "[auth] operators");
   CHECK(differences("", "services.erp.url = 'https://a'") == "[services.NAME]");
 }

@@ -4,6 +4,7 @@
 #include <string>
 #include <utility>
 
+#include "base/mutation.hpp"
 #include "runtime/replicas/shard_replica.hpp"
 #include "runtime/replication/log_start.hpp"
 
@@ -17,6 +18,7 @@ error unsound(std::string_view what) { return {error_kind::internal, "journal_co
 }  // namespace
 
 void shard_replica::begin() {
+  BV_ASSERT(group_ && !repair_, "a replica begins while its log is being repaired");
   const auto quarantined = read_quarantine(*around_.store.log, shard_);
   if (!quarantined) return fail(quarantined.error());
   if (*quarantined) return start_quarantined(**quarantined);
@@ -31,6 +33,8 @@ void shard_replica::begin() {
 
 void shard_replica::on_corruption(log_index index, const error& why) {
   if (repair_ || failed_ || !group_) return;
+  // The node reads its log before the replica starts. begin() or a later read finds that batch again.
+  if (!started_ && !begun_ && !mutated("repair-before-start")) return;
   // It may be told late, of what is repaired by now.
   if (index.value > 0 && around_.store.log->read(shard_, index, 1)) return take_in();
   // Something that is read can't be, though each batch by itself can: no other node helps.

@@ -79,6 +79,7 @@ std::vector<mutant> regression_mutants() {
        "no_false_alarm"},
       {"suspected-copy-admitted", "A copy that has run beside a member is admitted as soon as that member restarts.",
        "mistakes_reported"},
+      {"repair-before-start", "A replica begins to repair its log before it has started.", "crashes"},
       {"stalled-configuration-ignored",
        "A leader whose disk stalls on a membership entry keeps its followers from electing another.", "awaited"},
       {"voters-lose-quorum", "A leader changes the voters although a quorum of the new ones is unreachable.",

@@ -170,7 +170,8 @@ class integrity_test(unittest.TestCase):
         regions = self.enterContext(closing(Regions(self.folder, shards=1, BV_STORAGE_SCRUB_INTERVAL_MS=100, **FIXTURE)))
         regions.start()
         fill_carts(regions.east.first, "old", OLD_CARTS)
-        eventually("the follower has the carts", lambda: regions.west.first.request("GET", cart_path(f"old-{OLD_CARTS - 1}") + "?consistency=stale").ok)
+        last_cart = cart_path(f"old-{OLD_CARTS - 1}") + "?consistency=stale"
+        eventually("the follower has the carts", lambda: regions.west.first.request("GET", last_cart).ok)
         self.damage_and_scrub(regions.west.first)
 
     @long_only

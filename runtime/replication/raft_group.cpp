@@ -159,6 +159,7 @@ bool raft_group::is_routine(server_id from, const body& what) const {
 void raft_group::on_link(server_id peer, bool up) {
   if (!working()) return;
   doubt_leader();
+  if (up) relinked_.insert(peer);
   // The voters' places in the line are drawn by the shard: what one node led is spread over all others.
   const auto lot = [this](server_id who) {
     return hash64(std::to_string(shard_.value) + "/" + std::to_string(who.value));
@@ -205,8 +206,10 @@ void raft_group::receive_answer(server_id from, const append_answer& what) {
   if (!follower) return;
   if (stall_.overdue() && !mutated("stalled-leader-stays")) check_stall(from, what);
   // A follower that runs on an old copy of its directory rejects what it has acknowledged. libraft ignores that.
-  const bool rolled_back =
-      what.rejected > 0 && what.rejected <= follower->match.value && !mutated("rolled-back-follower-not-fed");
+  // Without a new link, such a rejection has only been overtaken by a later response.
+  const bool rolled_back = what.rejected > 0 && what.rejected <= follower->match.value && relinked_.contains(from) &&
+                           !mutated("rolled-back-follower-not-fed");
+  if (what.rejected == 0 && what.last_index >= follower->match.value) relinked_.erase(from);
   if (const auto feed = feeds_.find(from); feed != feeds_.end()) {
     feed->second->on_answer(what, now_ms());
     const bool level = follower->is == pace::streaming ||

@@ -227,7 +227,8 @@ class raft_group final : private consensus_world {
   read_rounds reads_;
   std::optional<pending_change> change_;
   std::optional<pending_transfer> transfer_;
-  std::set<server_id> behind_;  ///< whom a feed must be begun for
+  std::set<server_id> relinked_;  ///< peers that may have restarted, and have not confirmed their log since
+  std::set<server_id> behind_;    ///< whom a feed must be begun for
   std::map<server_id, std::unique_ptr<log_feed>> feeds_;
   std::vector<server_id> broken_feeds_;
   unsigned calm_ticks_ = 0;

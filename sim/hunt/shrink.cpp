@@ -6,6 +6,7 @@
 #include "sim/hunt/ddmin.hpp"
 #include "sim/hunt/simplify.hpp"
 #include "sim/plan/playbook.hpp"
+#include "sim/plan/scenario/check_mistakes.hpp"
 #include "sim/plan/scenario/regions.hpp"
 
 namespace bv::sim {
@@ -94,7 +95,9 @@ class shrinker {
 
   bool accept(plan candidate) {
     // As a file it would be refused.
-    if ((sound_ && !check_by_domains(candidate).empty()) || !check_regions(candidate).empty()) return false;
+    if ((sound_ && !check_by_domains(candidate).empty()) || !check_regions(candidate).empty() ||
+        !check_mistakes(candidate).empty())
+      return false;
     if (trials_ == options_.trials_max) {
       out_of_trials_ = true;
       return false;

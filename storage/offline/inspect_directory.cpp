@@ -9,8 +9,10 @@ namespace {
 
 /// Other errors may be a torn write or a damaged batch, which a start can repair.
 bool names_lost_table(const error& problem) {
+  // For a missing table, RocksDB reports the name that it tried last, which is LevelDB's.
+  const auto mentions = [&](const char* text) { return problem.message.find(text) != std::string::npos; };
   return problem.code == "journal_corrupt" && !problem.context.starts_with("shard") &&
-         (problem.context.ends_with(".blob") || problem.message.find(".sst") != std::string::npos);
+         (problem.context.ends_with(".blob") || mentions(".sst") || mentions(".ldb"));
 }
 
 result<directory_facts> read_all_facts(const store_options& options) {

@@ -8,8 +8,6 @@
 #include <cerrno>
 #include <filesystem>
 
-#include "storage/backup/manifest.hpp"
-
 namespace bv::storage {
 namespace {
 
@@ -121,7 +119,7 @@ result<void> remove_inventory(const std::string& data_dir) {
 
 /// Earlier releases started on a backup, so a directory that has been used since stays a data directory.
 result<void> check_not_backup(const std::string& folder) {
-  if (!is_present(folder + "/" + manifest_name) || is_present(folder + "/LOCK") || is_present(folder + "/derived"))
+  if (!is_present(folder + "/manifest.json") || is_present(folder + "/LOCK") || is_present(folder + "/derived"))
     return {};
   return failure(error_kind::conflict, "data_dir_is_backup",
                  "this is a backup, and opening it as a data directory would damage it; create a data directory from "

@@ -75,7 +75,7 @@ class choice_test(AppCase):
         self.assert_rejected(choose(node, ""), "[cluster] shards = 4")
         node = choose(self.node("other"), "")
         node.settings["BV_NODE_SAMPLE_DATA"] = "true"
-        node.start()
+        node.spawn()
         eventually("it reports the missing sample data", lambda: "no application has any" in node.log)
         self.assertNotIn("sample data is there", node.log)
         node.close()

@@ -60,6 +60,7 @@ struct counting_house {
 
 TEST_CASE("bv ledger verify: an empty ledger is reported as such") {
   counting_house with;
+  with.how.on.json = false;
   REQUIRE(run_ledger_verify(with.node, with.how));
   CHECK(with.out == "The books balance: the ledger has no accounts yet.\n");
 }

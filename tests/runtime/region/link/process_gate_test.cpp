@@ -29,12 +29,12 @@ TEST_CASE_FIXTURE(gated_follower, "process gate: a copy is reported once the nod
   SUBCASE("it dials in") {}
   SUBCASE("it answers at another listed address") { dialed = "east:2"; }
   heard_at = now;
-  CHECK(attempt(2, dialed) == "link_exists");
+  CHECK(attempt(2, dialed, "east:2") == "link_exists");
   now += 2s;
-  CHECK(attempt(2, dialed) == "link_exists");
+  CHECK(attempt(2, dialed, "east:2") == "link_exists");
   CHECK(gate.rejected(now).empty());
   heard_at = now;
-  CHECK(attempt(2, dialed) == "region_second_copy");
+  CHECK(attempt(2, dialed, "east:2") == "region_second_copy");
   CHECK(gate.rejected(now).at(0).name == "a.east");
   CHECK(gate.rejected(now + process_gate::rival_lifetime).empty());
 }

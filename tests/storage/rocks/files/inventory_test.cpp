@@ -38,6 +38,13 @@ struct killed_node : node {
   [[nodiscard]] store_options options() const {
     return {.folder = folder.path, .shards = 4, .cipher = cipher, .opener = directory_opener{}};
   }
+  /// An encrypted file without content still has a header.
+  [[nodiscard]] std::vector<std::string> files_with_content(const std::string& extension) const {
+    auto paths = files(folder.path + "/log", extension);
+    std::erase_if(paths,
+                  [&](const std::string& path) { return cipher && fs::file_size(path) == file_cipher::head_size; });
+    return paths;
+  }
   [[nodiscard]] rocks_journal& journal() const { return dynamic_cast<rocks_journal&>(*now.log); }
 };
 
@@ -52,7 +59,7 @@ TEST_CASE("inventory: each deleted or emptied file is reported, and the log open
     std::vector<std::string> paths;
     // Blob files last, because that attempt starts a new MANIFEST.
     for (const auto* extension : {"", ".log", ".sst", ".blob"})
-      for (const auto& path : files(stored.log(), extension))
+      for (const auto& path : stored.files_with_content(extension))
         if (path.find("OPTIONS") == std::string::npos) paths.push_back(path);
     REQUIRE(paths.size() >= 8);
     for (const auto& path : paths) {
@@ -157,7 +164,7 @@ TEST_CASE("inventory: an open journal saves the content of deleted or emptied WA
 TEST_CASE("accept loss: the log ends before the lost WAL, in a new epoch") {
   for (const std::size_t lost : {0, 1}) {
     killed_node stored(lost == 0);
-    fs::remove(files(stored.log(), ".log").at(lost));
+    fs::remove(stored.files_with_content(".log").at(lost));
     const auto remaining = accept_loss({.data_dir = stored.folder.path, .cipher = stored.cipher});
     REQUIRE(code_of(remaining) == "ok");
     CHECK(remaining->events == 3 + 3 * lost);

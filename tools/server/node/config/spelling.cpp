@@ -8,7 +8,8 @@
 namespace bv::tools {
 namespace {
 
-constexpr std::size_t variable_edits_max = 2;
+/// A short name gets fewer edits, because it resembles too many others.
+constexpr std::size_t variable_edits_max = 2, characters_per_edit = 6;
 constexpr std::size_t suggested_variables_max = 4;
 /// Edits that a misspelt key may be away from what it was meant to be.
 constexpr std::size_t misspelling_max = 3;
@@ -52,7 +53,8 @@ std::string advice_for_variable(const std::string& name, const std::deque<config
     const bool has_similar_section = name.starts_with(prefix.substr(0, std::string_view("BV_LOG").size()));
     for (const auto& key : table.keys) {
       const auto known = environment_name(table.name, key.name);
-      if (edits_between(name, known) <= variable_edits_max) misspelled.push_back(known);
+      if (edits_between(name, known) <= std::min(variable_edits_max, name.size() / characters_per_edit))
+        misspelled.push_back(known);
       // The key is missing, or the section is missing or only starts correctly.
       const auto suffix = known.substr(prefix.size() - 1);
       if (name + "_" == prefix || name == "BV" + suffix || (has_similar_section && name.ends_with(suffix)))

@@ -1,6 +1,10 @@
 #include "base/trace_context.hpp"
 
+#include <strings.h>
+
 #include <algorithm>
+#include <utility>
+#include <vector>
 
 #include "base/hex.hpp"
 
@@ -19,6 +23,50 @@ std::optional<std::uint64_t> read_hex_word(std::string_view digits) {
     word = (word << 4) | static_cast<std::uint64_t>(is_decimal ? digit - '0' : digit - 'a' + 10);
   }
   return word;
+}
+
+// https://www.w3.org/TR/trace-context-2/#tracestate-header
+constexpr std::size_t tracestate_members_max = 32;
+constexpr std::size_t tracestate_key_size_max = 256, tracestate_value_size_max = 256;
+/// Longer members are the first to be removed from a list that is too long.
+constexpr std::size_t tracestate_short_member_size_max = 128;
+
+bool is_printable_ascii_text(std::string_view text) {
+  return std::ranges::all_of(text, [](char symbol) { return symbol >= ' ' && symbol <= '~'; });
+}
+
+std::string_view without_optional_whitespace(std::string_view text) {
+  text.remove_prefix(std::min(text.find_first_not_of(" \t"), text.size()));
+  return text.substr(0, text.find_last_not_of(" \t") + 1);
+}
+
+std::string_view tracestate_key_of(std::string_view member) { return member.substr(0, member.find('=')); }
+
+/// `member` has no comma and no whitespace at its ends.
+bool is_tracestate_member(std::string_view member) {
+  constexpr std::string_view key_symbols = "abcdefghijklmnopqrstuvwxyz0123456789_-*/@", inner_symbols = "_-*/@";
+  const auto key = tracestate_key_of(member);
+  if (key.empty() || key.size() > tracestate_key_size_max || key.size() + 1 >= member.size()) return false;
+  if (key.find_first_not_of(key_symbols) != key.npos || inner_symbols.find(key.front()) != key.npos) return false;
+  const auto value = member.substr(key.size() + 1);
+  return value.size() <= tracestate_value_size_max && value.find('=') == value.npos && is_printable_ascii_text(value);
+}
+
+void truncate_tracestate(std::vector<std::string_view>& members) {
+  std::size_t size_with_commas = 0;
+  for (const auto member : members) size_with_commas += member.size() + 1;
+  while (size_with_commas > tracestate_size_max + 1) {
+    const auto last_long = std::find_if(members.rbegin(), members.rend(), [](std::string_view member) {
+      return member.size() > tracestate_short_member_size_max;
+    });
+    const auto removed = (last_long == members.rend() ? members.end() : last_long.base()) - 1;
+    size_with_commas -= removed->size() + 1;
+    members.erase(removed);
+  }
+}
+
+bool is_trace_header(std::string_view name, std::string_view expected) {
+  return name.size() == expected.size() && ::strncasecmp(name.data(), expected.data(), name.size()) == 0;
 }
 
 }  // namespace
@@ -52,6 +100,55 @@ std::string to_traceparent(const trace_context& context) {
   return text;
 }
 
+std::string_view tracestate_in(std::string_view trace) {
+  if (traceparent_in(trace).size() == trace.size() || trace.size() > trace_size_max) return {};
+  const auto list = trace.substr(traceparent_size + 1);
+  return is_printable_ascii_text(list) ? list : std::string_view();
+}
+
+std::string make_trace(std::string traceparent, std::string_view tracestate) {
+  if (!tracestate.empty()) traceparent.append(1, ' ').append(tracestate);
+  return traceparent;
+}
+
+std::string normalize_tracestate(std::string_view list) {
+  std::vector<std::string_view> members;
+  for (std::size_t count = 0; !list.empty();) {
+    const auto size = std::min(list.find(','), list.size());
+    const auto member = without_optional_whitespace(list.substr(0, size));
+    list.remove_prefix(std::min(size + 1, list.size()));
+    if (member.empty()) continue;
+    if (++count > tracestate_members_max || !is_tracestate_member(member)) return {};
+    // The leftmost entry of a key is the newest.
+    if (std::ranges::find(members, tracestate_key_of(member), tracestate_key_of) == members.end())
+      members.push_back(member);
+  }
+  truncate_tracestate(members);
+  std::string normalized;
+  for (const auto member : members) normalized.append(normalized.empty() ? "" : ",").append(member);
+  return normalized;
+}
+
+void remote_trace::add_header(std::string_view name, std::string_view value) {
+  if (is_trace_header(name, "traceparent")) {
+    const bool is_repeated = std::exchange(has_traceparent_header_, true);
+    traceparent_ = is_repeated ? std::string_view() : without_optional_whitespace(value);
+  } else if (is_trace_header(name, "tracestate")) {
+    tracestate_.append(tracestate_.empty() ? "" : ",").append(value);
+  }
+}
+
+std::optional<trace_context> remote_trace::parent() const {
+  const auto text = traceparent_;
+  if (text.size() < traceparent_size || text.starts_with("00")) return parse_traceparent(text);
+  // A later version starts with the fields of version 00. A comma means that a proxy has joined repeated headers.
+  if (text.starts_with("ff") || !read_hex_word(text.substr(0, 2)) || text.find(',') != text.npos) return std::nullopt;
+  if (text.size() > traceparent_size && text[traceparent_size] != '-') return std::nullopt;
+  auto context = parse_traceparent(std::string("00").append(text.substr(2, traceparent_size - 2)));
+  if (context) context->flags &= sampled_flag;
+  return context;
+}
+
 std::string span_id_text(std::uint64_t span_id) {
   std::string text(digits_per_word, '0');
   write_hex(text, span_id);
@@ -69,7 +166,8 @@ trace_context derived_context(const trace_context& parent, std::string_view key)
   return child_context(parent, mixed >> (4 * request_digits));
 }
 
-std::string_view request_prefix_of(std::string_view traceparent) {
+std::string_view request_prefix_of(std::string_view trace) {
+  const auto traceparent = traceparent_in(trace);
   return traceparent.size() == traceparent_size ? traceparent.substr(0, span_id_start + request_digits) : traceparent;
 }
 

@@ -24,7 +24,7 @@ enum class origin : std::uint8_t { unsaid, credential, operators_socket, saga, t
 /// Who asks, and what the answer is to be traced by. Travels with every command and into the journal.
 struct caller {
   std::string principal;     ///< a bv::signature; empty for the system itself (timers, sagas)
-  std::string trace;         ///< W3C traceparent, or empty
+  std::string trace;         ///< W3C traceparent and tracestate (base/trace_context.hpp), or empty
   std::string correlation;   ///< as the client sent it, or empty
   bool is_operator = false;  ///< runs the platform; said only where a command's rules want to know ($Bv.sender(maker))
   origin source = origin::unsaid;  ///< without a name it has to be said: nobody is the system by default

@@ -34,7 +34,7 @@ struct record_view {
   std::uint64_t body_hash = 0;  ///< of the command's bytes
   bytes_view reply;             ///< encoded first answer, kept for retries; empty if command_id is zero
   bytes_view principal;
-  bytes_view trace;  ///< W3C traceparent or empty
+  bytes_view trace;  ///< W3C traceparent and tracestate (base/trace_context.hpp), or empty
   bytes_view correlation;
   std::uint32_t event_count = 0;
   /// The entity's whole state, as a snapshot holds it: nothing before this record is

@@ -27,6 +27,7 @@ header_builder::header_builder(const outgoing_settings& settings, std::string_vi
 std::span<const header> header_builder::headers_of(const message& event) {
   headers_.clear();
   if (!event.traceparent.empty()) headers_.push_back({"traceparent", event.traceparent});
+  if (!event.tracestate.empty()) headers_.push_back({"tracestate", event.tracestate});
   if (!event.correlation_id.empty()) headers_.push_back({"correlation-id", event.correlation_id});
   if (attribute_names_.empty()) return headers_;
   time_ = schema::instant_text(event.time, schema::instants::milliseconds);

@@ -17,8 +17,8 @@ struct header {
 /// The media type of the bodies.
 std::string_view content_type(envelope_format format);
 
-/// The headers of messages: `traceparent` and `correlation-id` if the event has them, and the attributes of
-/// CloudEvents in binary mode. The content type is not among them, because brokers carry it in different ways.
+/// The headers of messages: `traceparent`, `tracestate` and `correlation-id` if the event has them, and the attributes
+/// of CloudEvents in binary mode. The content type is not among them, because brokers carry it in different ways.
 class header_builder {
  public:
   /// `attribute_prefix` is that of the protocol's CloudEvents binding, such as "ce_".

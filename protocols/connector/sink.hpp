@@ -31,6 +31,7 @@ struct message {
   timestamp time;
   storage::shard_id shard = {};
   storage::event_offset offset = {};
+  std::string_view tracestate = {};
 };
 
 /// An event that is about to be rendered.

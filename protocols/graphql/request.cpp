@@ -40,6 +40,7 @@ result<request> read_request(std::shared_ptr<const schema::json_tape> tape, cons
   BV_ASSIGN(const auto consistency, text_in(extensions, "consistency"));
   BV_ASSIGN(made.wanted, http::consistency_named(consistency, "extensions.consistency"));
   made.traceparent = text_in(extensions, "traceparent").value_or(std::nullopt).value_or("");
+  made.tracestate = text_in(extensions, "tracestate").value_or(std::nullopt).value_or("");
   made.document_id = id.value_or("");
   made.hash = hash.value_or("");
   made.operation.name = name.value_or("");

@@ -17,6 +17,7 @@ struct request {
   runtime::consistency wanted = runtime::consistency::linearizable;  ///< extensions.consistency
   operation_wish operation = {};
   std::string_view traceparent = {};  ///< extensions.traceparent; used only over a WebSocket
+  std::string_view tracestate = {};   ///< extensions.tracestate; likewise
 };
 
 /// `said` lies on `tape`. Error `bad_request`.

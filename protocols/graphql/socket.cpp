@@ -4,6 +4,7 @@
 #include <map>
 #include <utility>
 
+#include "base/trace_context.hpp"
 #include "protocols/edge/call_note.hpp"
 #include "protocols/edge/spans/request_span.hpp"
 #include "protocols/graphql/run/errors.hpp"
@@ -175,13 +176,14 @@ class socket final : public websocket::conversation {
     operations_.emplace(id, made);
     ++under_way_;
     const asker by{node_.door, *he_.who, he_.traced_by, asked->wanted};
-    (*whole)->is == purpose::subscription ? follow(made, *whole, by) : run(made, *whole, by, asked->traceparent);
+    (*whole)->is == purpose::subscription ? follow(made, *whole, by)
+                                          : run(made, *whole, by, remote_trace(asked->traceparent, asked->tracestate));
   }
 
   void run(const std::shared_ptr<operation>& one, const std::shared_ptr<const plan>& whole, asker by,
-           std::string_view traceparent) {
+           const remote_trace& own) {
     const auto type = operation_type(*whole);
-    const auto parent = parse_traceparent(traceparent) ? traceparent : std::string_view(he_.traced_by.trace);
+    const auto parent = own.parent() ? own : remote_trace::inherited(he_.traced_by.trace);
     const edge::request_span span(node_.door.entities().tracing(), parent, by.traced_by);
     span.set_caller(by.who);
     if (auto* const recorded = span.get()) {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/trace_context.hpp"
 #include "protocols/http/core/kept_request.hpp"
 #include "protocols/http/core/problem.hpp"
 #include "protocols/http/identity.hpp"
@@ -18,7 +19,7 @@ constexpr std::string_view preflight_fields =
     "Accept, Authorization, Content-Encoding, Content-Type, Idempotency-Key, If-Match, If-None-Match, Last-Event-ID, "
     "Prefer, "
     "X-Requested-With, "
-    "X-User-Id, X-Correlation-Id, traceparent";
+    "X-User-Id, X-Correlation-Id, traceparent, tracestate";
 constexpr std::string_view preflight_age_s = "600";
 constexpr std::size_t kept_bytes_max = std::size_t{64} << 20;
 
@@ -135,7 +136,9 @@ std::optional<response> front::refusal_for(std::string_view content_type, const 
 void front::on_request(const request& asked, responder to) {
   auto about = std::make_shared<reply_context>();
   const auto traced = read_correlation(asked, about->from);
-  about->span = edge::request_span(door_.tracing(), asked.headers.get("traceparent"), about->from);
+  remote_trace remote;
+  for (const auto& [name, value] : asked.headers.all) remote.add_header(name, value);
+  about->span = edge::request_span(door_.tracing(), remote, about->from);
   if (about->span.get() && is_probe(asked)) about->span = {};  // they would displace the spans of real requests
   if (about->span.get()) about->span_guard = end_when_released(about->span);
   to.known_as(about->from.correlation, about->from.trace, about->span.get() != nullptr);

@@ -2,6 +2,7 @@
 
 #include <array>
 
+#include "base/trace_context.hpp"
 #include "protocols/http/core/problem.hpp"
 #include "protocols/http/negotiation.hpp"
 #include "protocols/http/packing/gzip.hpp"
@@ -49,7 +50,7 @@ void end_server_span(const response& answer, const reply_context& about) {
 void decorate(response& answer, const reply_context& about) {
   end_server_span(answer, about);
   answer.add("X-Correlation-Id", about.from.correlation);
-  answer.add("traceparent", about.from.trace);
+  answer.add("traceparent", std::string(traceparent_in(about.from.trace)));
   // What has trailers is for no browser and no cache.
   if (answer.trailers.empty()) {
     answer.add("X-Content-Type-Options", "nosniff");

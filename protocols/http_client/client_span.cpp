@@ -15,7 +15,9 @@ std::string start_client_span(const request& outgoing, const address& server,
                               std::function<void(result<answer>)>& done) {
   const auto& parent = outgoing.trace;
   // RPC clients and operators choose the stored text. It must not make the request invalid.
-  if (std::ranges::any_of(parent.traceparent, [](char symbol) { return symbol <= ' ' || symbol > '~'; })) return {};
+  if (std::ranges::any_of(traceparent_in(parent.traceparent),
+                          [](char symbol) { return symbol <= ' ' || symbol > '~'; }))
+    return {};
   const auto span = parent.tracer
                         ? parent.tracer->start_child(parent.traceparent, outgoing.method, runtime::span_kind::client)
                         : nullptr;
@@ -35,7 +37,7 @@ std::string start_client_span(const request& outgoing, const address& server,
     tracer->finish(span);
     next(std::move(response));
   };
-  return span->traceparent();
+  return span->trace();
 }
 
 }  // namespace bv::http_client

@@ -14,9 +14,9 @@ class tracer;
 
 namespace bv::http_client {
 
-/// The trace that a request belongs to. It becomes the header `traceparent`, unless the request has one of its own.
+/// The trace that a request belongs to. It becomes `traceparent` and `tracestate`, unless the request has the former.
 struct trace_parent {
-  std::string traceparent = {};       ///< empty: the request is not traced
+  std::string traceparent = {};       ///< may end in a tracestate (base/trace_context.hpp); empty: not traced
   runtime::tracer* tracer = nullptr;  ///< records the client span, and must outlive the request; may be null
   std::string tenant = {};
   std::string event_id = {};  ///< of the event that the request delivers, if any

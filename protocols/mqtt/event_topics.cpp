@@ -8,14 +8,16 @@
 namespace bv::mqtt {
 namespace {
 
-/// Topic, cursor, traceparent and envelope, separated by line feeds.
+/// Topic, cursor, trace and envelope, separated by line feeds.
 std::string render_event(const edge::told_event& event) {
   const auto& entity = event.logged.entity;
   // Acknowledging one of the broker's own events would cause the next.
   if (entity.type() == broker_type) return {};
+  const auto traceparent = traceparent_in(event.logged.trace);
+  const bool is_traced = parse_traceparent(traceparent).has_value();
   return "$bv/events/" + std::string(entity.type()) + '/' + escape_level(entity.id()) + '/' +
          event.of.events()[event.logged.ordinal].name + '\n' + to_text(event.after) + '\n' +
-         (parse_traceparent(event.logged.trace) ? event.logged.trace : std::string()) + '\n' +
+         (is_traced ? make_trace(std::string(traceparent), tracestate_in(event.logged.trace)) : std::string()) + '\n' +
          std::string(event.envelope);
 }
 
@@ -31,12 +33,13 @@ class event_listener final : public edge::listener {
     event.remove_prefix(topic.size() + 1);
     const auto cursor = event.substr(0, event.find('\n'));
     event.remove_prefix(cursor.size() + 1);
-    const auto traceparent = event.substr(0, event.find('\n'));
-    broker::message message{
-        .topic = std::string(topic), .payload = bytes(event.substr(traceparent.size() + 1)), .qos = 1};
+    const auto trace = event.substr(0, event.find('\n'));
+    broker::message message{.topic = std::string(topic), .payload = bytes(event.substr(trace.size() + 1)), .qos = 1};
     append_property(message.properties, property::content_type, "application/json");
     append_user_property(message.properties, "cursor", cursor);
-    if (!traceparent.empty()) append_user_property(message.properties, "traceparent", traceparent);
+    if (!trace.empty()) append_user_property(message.properties, "traceparent", traceparent_in(trace));
+    if (const auto state = tracestate_in(trace); !state.empty())
+      append_user_property(message.properties, "tracestate", state);
     return to_->offer(std::move(message), std::string(cursor));
   }
 

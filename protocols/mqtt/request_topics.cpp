@@ -6,6 +6,7 @@
 // below `$bv/responses/`.
 #include "base/schema/json/envelope.hpp"
 #include "base/schema/json/json_tape.hpp"
+#include "base/trace_context.hpp"
 #include "protocols/edge/call_note.hpp"
 #include "protocols/edge/intake.hpp"
 #include "protocols/http/core/problem.hpp"
@@ -71,7 +72,8 @@ class request_topics final : public topic_service {
     append_property(response.properties, property::content_type, "application/json");
     if (const auto data = find_property(message.properties, property::correlation_data); !data.empty())
       append_property(response.properties, property::correlation_data, data);
-    if (!traceparent_of(request).empty()) append_user_property(response.properties, "traceparent", trace.trace);
+    if (!traceparent_of(request).empty())
+      append_user_property(response.properties, "traceparent", traceparent_in(trace.trace));
     return [response = std::move(response), span, client = request.client, done = std::move(done), watch = watch_,
             note = edge::call_note{"publish", std::string(message.topic), trace.correlation, trace.trace}](
                const result<std::string>& outcome) {

@@ -1,5 +1,6 @@
 #include "protocols/mqtt/topic_service.hpp"
 
+#include "base/trace_context.hpp"
 #include "protocols/edge/principal.hpp"
 #include "protocols/mqtt/domain/server/connection.hpp"
 
@@ -70,7 +71,11 @@ std::string_view traceparent_of(const topic_request& request) {
 
 edge::request_span start_span(runtime::tracer& tracer, const topic_request& request, std::string_view pattern,
                               runtime::caller& from) {
-  edge::request_span span(tracer, traceparent_of(request), from, runtime::span_kind::consumer);
+  remote_trace remote;
+  wire_reader properties(request.message.properties);
+  for (property_value value; read_property(properties, value);)
+    if (value.id == property::user_property) remote.add_header(value.data, value.user_value);
+  edge::request_span span(tracer, remote, from, runtime::span_kind::consumer);
   span.describe_message("mqtt", pattern);
   span.set_caller(request.who);
   return span;

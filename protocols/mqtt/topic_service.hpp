@@ -57,7 +57,7 @@ struct topic_request {
 /// client's next equal message has the same key.
 std::string command_id_of(const topic_request& request);
 
-/// The user property `traceparent`; empty if the message has none.
+/// The first user property `traceparent`; empty if the message has none.
 std::string_view traceparent_of(const topic_request& request);
 /// Starts the consumer span of a message, and fills `from`. `pattern` is its topic without IDs.
 edge::request_span start_span(runtime::tracer& tracer, const topic_request& request, std::string_view pattern,

@@ -96,6 +96,7 @@ struct Command {
     expected @8 :UInt64;           # of the entity before the command; else `precondition_failed`
   }
   voids @9 :Text;                  # the id of another command, which this one takes back
+  traceState @10 :Text;            # W3C tracestate; ignored without a valid `trace`
 }
 
 struct Receipt {
@@ -144,6 +145,7 @@ struct Event {
   trace @8 :Text;
   correlation @9 :Text;
   epoch @10 :UInt64;               # restore epoch: the third part of the event's id, unless it is 0
+  traceState @11 :Text;            # W3C tracestate
 }
 
 struct History {

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <limits>
 
+#include "base/trace_context.hpp"
+
 namespace bv::rpc {
 namespace {
 
@@ -17,6 +19,20 @@ std::vector<std::uint16_t> ordinals_of(capnp::List<std::uint16_t>::Reader from) 
   std::vector<std::uint16_t> made;
   for (const auto one : from) made.push_back(one);
   return made;
+}
+
+template <class Builder>
+void write_trace(std::string_view trace, Builder to) {
+  if (!trace.empty()) to.setTrace(std::string(traceparent_in(trace)));
+  if (const auto state = tracestate_in(trace); !state.empty()) to.setTraceState(std::string(state));
+}
+
+/// Empty unless the traceparent is valid.
+template <class Reader>
+std::string read_trace(Reader from) {
+  const auto traceparent = text_of(from.getTrace());
+  const auto parent = remote_trace(traceparent).parent();
+  return parent ? make_trace(to_traceparent(*parent), normalize_tracestate(text_of(from.getTraceState()))) : "";
 }
 
 }  // namespace
@@ -61,7 +77,7 @@ void write(const runtime::command_request& from, timestamp now, wire::Command::B
   to.setMessage(data_of(from.command));
   if (!from.command_id.empty()) to.setId(from.command_id);
   if (!from.from.principal.empty()) to.setPrincipal(from.from.principal);
-  if (!from.from.trace.empty()) to.setTrace(from.from.trace);
+  write_trace(from.from.trace, to);
   if (!from.from.correlation.empty()) to.setCorrelation(from.from.correlation);
   to.setPatienceNs(patience_ns(from.deadline, now));
   if (from.expected_version) to.getVersion().setExpected(*from.expected_version);
@@ -74,7 +90,7 @@ result<runtime::command_request> read(wire::Command::Reader from, timestamp now)
       .entity = std::move(entity),
       .command = bytes_of(from.getMessage()),
       .command_id = text_of(from.getId()),
-      .from = {text_of(from.getPrincipal()), text_of(from.getTrace()), text_of(from.getCorrelation())},
+      .from = {text_of(from.getPrincipal()), read_trace(from), text_of(from.getCorrelation())},
       .deadline = deadline_in(from.getPatienceNs(), now),
       .expected_version = {},
       .voids = text_of(from.getVoids())};
@@ -143,7 +159,7 @@ void write(const std::vector<runtime::logged_event>& from, capnp::List<wire::Eve
     event.setPayload(data_of(one.payload));
     event.setAtNs(one.at.ns);
     if (!one.principal.empty()) event.setPrincipal(one.principal);
-    if (!one.trace.empty()) event.setTrace(one.trace);
+    write_trace(one.trace, event);
     if (!one.correlation.empty()) event.setCorrelation(one.correlation);
   }
 }
@@ -155,7 +171,7 @@ result<std::vector<runtime::logged_event>> read(capnp::List<wire::Event>::Reader
     BV_ASSIGN(auto entity, entity_key::parse(text_of(one.getEntity())));
     made.push_back({storage::shard_id{one.getShard()}, storage::event_offset{one.getOffset()}, std::move(entity),
                     one.getVersion(), one.getOrdinal(), bytes_of(one.getPayload()), timestamp{one.getAtNs()},
-                    text_of(one.getPrincipal()), text_of(one.getTrace()), text_of(one.getCorrelation()), timestamp{},
+                    text_of(one.getPrincipal()), read_trace(one), text_of(one.getCorrelation()), timestamp{},
                     one.getEpoch()});
   }
   return made;

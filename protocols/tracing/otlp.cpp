@@ -27,8 +27,8 @@ namespace scope_field {
 constexpr std::uint32_t name = 1;
 }
 namespace span_field {
-constexpr std::uint32_t trace_id = 1, span_id = 2, parent_span_id = 4, name = 5, kind = 6, start_time = 7, end_time = 8,
-                        attributes = 9, status = 15;
+constexpr std::uint32_t trace_id = 1, span_id = 2, trace_state = 3, parent_span_id = 4, name = 5, kind = 6,
+                        start_time = 7, end_time = 8, attributes = 9, status = 15;
 }
 namespace status_field {
 constexpr std::uint32_t code = 3;
@@ -78,6 +78,7 @@ void put_otlp_attribute(std::string& out, std::uint32_t field, const runtime::sp
 void put_otlp_span(std::string& out, const runtime::span& span) {
   put_trace_or_span_id(out, span_field::trace_id, {span.context.trace_id.high, span.context.trace_id.low});
   put_trace_or_span_id(out, span_field::span_id, {span.context.span_id});
+  if (!span.tracestate.empty()) put_sized(out, span_field::trace_state, span.tracestate);
   if (span.parent_id != 0) put_trace_or_span_id(out, span_field::parent_span_id, {span.parent_id});
   put_sized(out, span_field::name, span.name);
   grpc::put_number(out, span_field::kind, static_cast<std::uint64_t>(span.kind));

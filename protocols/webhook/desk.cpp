@@ -1,6 +1,7 @@
 #include "protocols/webhook/desk.hpp"
 
 #include "base/hash.hpp"
+#include "base/trace_context.hpp"
 #include "protocols/connector/delivery/retry_schedule.hpp"
 #include "protocols/edge/door/credentials.hpp"
 
@@ -126,7 +127,8 @@ result<void> desk::take_up(const runtime::entity_view& seen) {
 void desk::send(const parcel& one) {
   const auto& event = *one.sent;
   auto request = signer_.request(std::string(event.id), std::string(event.body), one.at);
-  request.trace = {std::string(event.traceparent), &at_.tracer, std::string(event.tenant), std::string(event.id)};
+  request.trace = {make_trace(std::string(event.traceparent), event.tracestate), &at_.tracer, std::string(event.tenant),
+                   std::string(event.id)};
   at_.client.send(url_, std::move(request), answer_to_courier([this, one](const result<http_client::answer>& came) {
                     const auto now = edge::machine_time();
                     ++(came && came->status / 100 == 2 ? at_.counted.delivered : at_.counted.failed);

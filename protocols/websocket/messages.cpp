@@ -21,9 +21,9 @@ struct message_form {
   std::string_view required, optional;  ///< members beside `type`
 };
 constexpr std::array<message_form, 8> forms{{
-    {"command", message_kind::command, "id, entity, command", "key, version, correlation, traceparent"},
-    {"get", message_kind::get, "id, entity", "stale, traceparent"},
-    {"query", message_kind::query, "id, name", "parameters, stale, traceparent"},
+    {"command", message_kind::command, "id, entity, command", "key, version, correlation, traceparent, tracestate"},
+    {"get", message_kind::get, "id, entity", "stale, traceparent, tracestate"},
+    {"query", message_kind::query, "id, name", "parameters, stale, traceparent, tracestate"},
     {"subscribe", message_kind::subscribe, "id", "types, entity, after"},
     {"unsubscribe", message_kind::unsubscribe, "id", ""},
     {"notify", message_kind::notify, "entity, name", "id, data"},
@@ -31,7 +31,7 @@ constexpr std::array<message_form, 8> forms{{
     {"ping", message_kind::ping, "", "id"},
 }};
 
-constexpr std::array<std::pair<std::string_view, std::string_view client_message::*>, 8> text_members{{
+constexpr std::array<std::pair<std::string_view, std::string_view client_message::*>, 9> text_members{{
     {"entity", &client_message::entity},
     {"key", &client_message::key},
     {"name", &client_message::name},
@@ -40,6 +40,7 @@ constexpr std::array<std::pair<std::string_view, std::string_view client_message
     {"data", &client_message::data},
     {"correlation", &client_message::correlation},
     {"traceparent", &client_message::traceparent},
+    {"tracestate", &client_message::tracestate},
 }};
 
 bool names(std::string_view list, std::string_view name) {
@@ -63,8 +64,8 @@ result<void> read_member(const schema::json_node& said, client_message& into) {
   if (const auto text = std::ranges::find(text_members, said.key, [](const auto& one) { return one.first; });
       text != text_members.end()) {
     into.*text->second = said.text;
-    return require(is_text && (!said.text.empty() || said.key == "data" || said.key == "traceparent"), said,
-                   "a non-empty string");
+    const bool may_be_empty = said.key == "data" || said.key == "traceparent" || said.key == "tracestate";
+    return require(is_text && (!said.text.empty() || may_be_empty), said, "a non-empty string");
   }
   if (said.key == "command") {
     into.command = &said;

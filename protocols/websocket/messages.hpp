@@ -16,7 +16,7 @@ struct client_message {
   kind is = kind::ping;
   std::string_view type;
   std::string id;  ///< as JSON; empty: there is none
-  std::string_view entity, key, name, token, user, data, correlation, traceparent;
+  std::string_view entity, key, name, token, user, data, correlation, traceparent, tracestate;
   std::optional<std::string_view> after;
   std::string types;                                                  ///< separated by commas
   const schema::json_node *command = nullptr, *parameters = nullptr;  ///< objects; the first has one member

@@ -5,6 +5,7 @@
 
 #include "base/hash.hpp"
 #include "base/schema/json/envelope.hpp"
+#include "base/trace_context.hpp"
 #include "protocols/edge/call_note.hpp"
 #include "protocols/edge/ids.hpp"
 #include "protocols/edge/intake.hpp"
@@ -82,14 +83,16 @@ class session final : public conversation {
   void start_trace(traced_message& said) const {
     using kind = client_message::kind;
     if (said.is != kind::command && said.is != kind::get && said.is != kind::query) return;
-    const bool has_parent = parse_traceparent(said.traceparent).has_value();
+    const remote_trace own(said.traceparent, said.tracestate);
+    const bool has_parent = own.parent().has_value();
     said.from.correlation = traced_by_.correlation;
     said.span = edge::request_span(door_.entities().tracing(),
-                                   has_parent ? said.traceparent : std::string_view(traced_by_.trace), said.from);
+                                   has_parent ? own : remote_trace::inherited(traced_by_.trace), said.from);
     said.span.describe_call("websocket", "bv.v1", said.type);
     if (who_) said.span.set_caller(*who_);
     // Every response starts with the JSON of the ID, so this member follows it in results and in errors.
-    if (has_parent && !said.id.empty()) schema::append_json_string(said.id += R"(,"traceparent":)", said.from.trace);
+    if (has_parent && !said.id.empty())
+      schema::append_json_string(said.id += R"(,"traceparent":)", traceparent_in(said.from.trace));
   }
 
   result<void> act_on(const traced_message& said) {

@@ -36,7 +36,7 @@ struct context {
   std::uint64_t random;  ///< fresh for each command
   const facts& known;
   bool by_operator = false;     ///< for commands with $Bv.sender(maker): the caller is an operator
-  bytes_view trace = {};        ///< the command's W3C traceparent, or empty
+  bytes_view trace = {};        ///< the command's trace (base/trace_context.hpp), or empty
   bytes_view correlation = {};  ///< the command's correlation ID, or empty
 
   /// Whether the caller may act on behalf of `maker`: it is that user, an operator, a saga or a timer.

@@ -35,7 +35,7 @@ class remote_type : public aggregate_type {
     std::string principal, command_id;
     std::uint64_t random = 0;
     bool by_operator = false;
-    std::string trace = {};  ///< the traceparent of the command, or empty
+    std::string trace = {};  ///< the command's trace (base/trace_context.hpp), or empty
   };
   struct evolution {
     entity_key self;

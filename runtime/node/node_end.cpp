@@ -45,6 +45,8 @@ std::function<void(const caf::actor&)> node::parts::end_actors_with(caf::exit_re
 node::~node() {
   if (!parts_->stopping) stop_and_wait();
   BV_ASSERT(parts_->stopped, "a node is destroyed before its stop is over");
+  // The tracer can outlive the node, to which its condition refers.
+  if (parts_->links) parts_->tracing->keep_tracestate_if([] { return false; });
 }
 
 /// First nothing follows the log any more and the shards run dry; then all

@@ -80,6 +80,7 @@ void node::parts::spawn_shards() {
       if (const auto raised = links->features().raise(level_of(feature::causal_order)); !raised)
         options.notes({note_level::error, describe(raised.error())});
     known.feature_level = [this] { return links->features().level(); };
+    tracing->keep_tracestate_if([this] { return links->features().level() >= level_after_0_3; });
     sight.emplace(time, *who, *links, standings,
                   std::chrono::milliseconds{options.cluster->group.consensus.election_timeout_ms});
     links->carry(ephemeral);

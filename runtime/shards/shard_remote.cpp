@@ -42,7 +42,7 @@ void trace_decision(tracer& tracing, shard_host& host, remote_type::decision& qu
   started->set_text("rpc.system.name", "bv_remote");
   started->set_text("rpc.method", started->name);
   started->set_entity(question.self);
-  question.trace = started->traceparent();
+  question.trace = started->trace();
   done = [&tracing, door = host.door(), started, next = std::move(done)](result<remote_outcome> outcome) {
     if (!outcome) started->set_error(outcome.error());
     door->post([&tracing, started] { tracing.finish(started); });

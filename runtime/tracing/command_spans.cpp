@@ -12,13 +12,16 @@ namespace {
 /// so that its span has the same ID on either path.
 open_span start_command_span(tracer& tracing, const command_request& request, int levels, std::string name,
                              span_kind kind) {
-  if (request.command_id.empty()) return tracing.start_child(request.from.effective_trace(), std::move(name), kind);
-  const auto parent = parse_traceparent(request.from.effective_trace());
+  const auto& trace = request.from.effective_trace();
+  if (request.command_id.empty()) return tracing.start_child(trace, std::move(name), kind);
+  const auto parent = parse_traceparent(traceparent_in(trace));
   if (!parent) return nullptr;
   const auto key = request.entity.text() + " " + request.command_id;
   auto context = *parent;
   for (int level = 0; level < levels; ++level) context = derived_context(context, key);
-  return tracing.start_as(context, parent->span_id, std::move(name), kind);
+  auto started = tracing.start_as(context, parent->span_id, std::move(name), kind);
+  started->tracestate = tracestate_in(trace);
+  return started;
 }
 
 void finish_with_answer(tracer& tracing, open_span started, receipt_handler& answer, histogram* latency_us = nullptr) {
@@ -45,7 +48,7 @@ void trace_forwarding(tracer& tracing, command_request& request, receipt_handler
       start_command_span(tracing, request, 1, std::string("forward ").append(request.entity.type()), span_kind::client);
   if (!started) return;
   started->set_entity(request.entity);
-  request.from.trace = started->traceparent();
+  request.from.trace = started->trace();
   finish_with_answer(tracing, std::move(started), answer);
 }
 
@@ -61,7 +64,7 @@ void trace_command(tracer& tracing, const schema::aggregate_contract& contract, 
   started->set_text(span_key::command, command);
   started->set_text(span_key::user_id, signature::of(request.from.principal).principal);
   started->set_number("bv.shard", arrival.shard.value);
-  request.from.trace = started->traceparent();
+  request.from.trace = started->trace();
   finish_with_answer(tracing, std::move(started), answer, arrival.latency_us);
 }
 

@@ -38,6 +38,7 @@ struct span {
   timestamp start;
   timestamp end;
   std::vector<span_attribute> attributes;
+  std::string tracestate = {};  ///< of its request; usually empty
 
   /// `key` must be a string literal. A later value replaces an earlier one. Empty texts and attributes beyond the limit
   /// are ignored, long texts are truncated, and bytes that are not UTF-8 become `?`.
@@ -55,8 +56,9 @@ struct span {
   [[nodiscard]] const span_attribute* find(std::string_view key) const;
   /// Empty if there is no such attribute, or if it is not a text.
   [[nodiscard]] std::string_view text(std::string_view key) const;
-  /// Makes this span the parent of whatever receives the result.
   [[nodiscard]] std::string traceparent() const { return to_traceparent(context); }
+  /// The traceparent with the tracestate. Makes this span the parent of whatever receives the result.
+  [[nodiscard]] std::string trace() const { return make_trace(traceparent(), tracestate); }
 };
 
 /// A span that has started; null if its trace is not recorded. One that is never finished is not reported.

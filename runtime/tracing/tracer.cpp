@@ -27,10 +27,13 @@ request_trace tracer::start_request(std::string_view remote_traceparent, span_ki
   return {to_traceparent(context), nullptr};
 }
 
-open_span tracer::start_child(std::string_view parent_traceparent, std::string name, span_kind kind) {
-  if (!records(parent_traceparent)) return nullptr;
-  const auto parent = parse_traceparent(parent_traceparent);
-  return parent ? start_as(child_context(*parent, next_id()), parent->span_id, std::move(name), kind) : nullptr;
+open_span tracer::start_child(std::string_view parent_trace, std::string name, span_kind kind) {
+  if (!records(parent_trace)) return nullptr;
+  const auto parent = parse_traceparent(traceparent_in(parent_trace));
+  if (!parent) return nullptr;
+  auto started = start_as(child_context(*parent, next_id()), parent->span_id, std::move(name), kind);
+  started->tracestate = tracestate_in(parent_trace);
+  return started;
 }
 
 open_span tracer::start_as(const trace_context& context, std::uint64_t parent_id, std::string name,
@@ -61,6 +64,16 @@ void tracer::finish(open_span ended) {
   if (recent_.size() <= options_.recent_spans_max) return;
   evicted = std::move(recent_.front());
   recent_.pop_front();
+}
+
+bool tracer::keeps_tracestate() const {
+  const std::scoped_lock lock(mutex_);
+  return !tracestate_condition_ || tracestate_condition_();
+}
+
+void tracer::keep_tracestate_if(std::function<bool()> condition) {
+  const std::scoped_lock lock(mutex_);
+  tracestate_condition_ = std::move(condition);
 }
 
 std::vector<finished_span> tracer::take(std::size_t count_max) {

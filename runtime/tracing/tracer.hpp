@@ -53,18 +53,23 @@ class tracer {
   [[nodiscard]] const tracer_options& options() const { return options_; }
   [[nodiscard]] timestamp now() const { return time_.now(); }
   /// Whether spans under this parent are recorded. Call it before building a name.
-  [[nodiscard]] bool records(std::string_view traceparent) const { return options_.enabled && is_sampled(traceparent); }
+  [[nodiscard]] bool records(std::string_view trace) const { return options_.enabled && is_sampled(trace); }
 
   /// Continues the caller's trace in a new span, or starts a trace if `remote_traceparent` is empty or malformed.
   [[nodiscard]] request_trace start_request(std::string_view remote_traceparent, span_kind kind = span_kind::server);
-  /// Null unless records(parent_traceparent).
-  [[nodiscard]] open_span start_child(std::string_view parent_traceparent, std::string name,
+  /// Null unless records(parent_trace). The span inherits the tracestate.
+  [[nodiscard]] open_span start_child(std::string_view parent_trace, std::string name,
                                       span_kind kind = span_kind::internal);
   /// Starts a span whose ID the caller has derived.
   [[nodiscard]] open_span start_as(const trace_context& context, std::uint64_t parent_id, std::string name,
                                    span_kind kind = span_kind::internal) const;
   /// Ends the span now, unless its `end` is set. Call it once, and do not change the span afterwards. Ignores null.
   void finish(open_span ended);
+
+  /// Whether new requests may store a tracestate, which nodes of version 0.3 cannot process. True without a condition.
+  [[nodiscard]] bool keeps_tracestate() const;
+  /// `condition` must not block or call the tracer. The previous one is not running when this returns.
+  void keep_tracestate_if(std::function<bool()> condition);
 
   /// Removes the oldest spans from the export queue.
   [[nodiscard]] std::vector<finished_span> take(std::size_t count_max);
@@ -93,6 +98,7 @@ class tracer {
   std::uint64_t dropped_ = 0;
   std::size_t notify_count_ = 0;
   std::function<void()> notify_;
+  std::function<bool()> tracestate_condition_;
 };
 
 }  // namespace bv::runtime

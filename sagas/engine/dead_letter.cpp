@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/schema/valid_text.hpp"
+#include "base/trace_context.hpp"
 #include "runtime/handler_fault.hpp"
 #include "runtime/refusal.hpp"
 #include "sagas/engine/engine.hpp"
@@ -15,7 +16,7 @@ namespace {
 
 // Limits of the saga contract.
 constexpr std::size_t definition_name_size_max = 64;
-constexpr std::size_t trace_size_max = 256;
+constexpr std::size_t letter_correlation_size_max = 256;
 
 constexpr std::size_t fault_text_size_max = 2'000;
 
@@ -99,7 +100,7 @@ struct letter_writer : std::enable_shared_from_this<letter_writer> {
                               letter.event.entity.tenant(), {},
                               {.principal = {},
                                .trace = storable(letter.event.trace.substr(0, trace_size_max)),
-                               .correlation = storable(letter.event.correlation.substr(0, trace_size_max)),
+                               .correlation = storable(letter.event.correlation.substr(0, letter_correlation_size_max)),
                                .source = runtime::origin::saga});
     entities.ask(std::move(request),
                  [self = shared_from_this(), round](const auto& outcome) { self->on_stored(round, outcome); });

@@ -25,6 +25,22 @@ TEST_CASE("trace context: reads the example of the specification") {
   CHECK(context.sampled());
 }
 
+TEST_CASE("trace context: a trace is its traceparent unless it has a tracestate") {
+  const std::string traceparent(w3c_example);
+  CHECK(make_trace(traceparent, "") == traceparent);
+  CHECK(tracestate_in(traceparent).empty());
+  const auto trace = make_trace(traceparent, "acme=a b0");
+  CHECK(traceparent_in(trace) == traceparent);
+  CHECK(tracestate_in(trace) == "acme=a b0");
+  CHECK(is_sampled(trace));
+  CHECK(request_prefix_of(trace) == request_prefix_of(traceparent));
+}
+
+TEST_CASE("trace context: a stored text that cannot be a header is no tracestate") {
+  CHECK(tracestate_in(make_trace(std::string(w3c_example), "acme=1\r\nx: y")).empty());
+  CHECK(tracestate_in(make_trace(std::string(w3c_example), std::string(tracestate_size_max + 1, 'x'))).empty());
+}
+
 TEST_CASE("trace context: a malformed traceparent is rejected") {
   for (const std::string text : {"", "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01-",
                                  "ff-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01",

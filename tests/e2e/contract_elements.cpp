@@ -119,6 +119,8 @@ result<void> send(rpc::node_client& node, const schema::aggregate_contract& cont
   runtime::command_request request{.entity = entity, .command = message};
   if (const auto* const traceparent = wish.if_contains("traceparent"))
     request.from.trace = traceparent->as_string().c_str();
+  if (const auto* const tracestate = wish.if_contains("tracestate"))
+    request.from.trace.append(" ").append(tracestate->as_string().c_str());
   return outcome_of([&](auto answer) { return node.entities().ask(request, answer), nullptr; });
 }
 

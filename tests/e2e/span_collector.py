@@ -23,6 +23,15 @@ class Trace:
     def header(self) -> str:
         return f"00-{self.id}-{self.span_id}-{self.flags}"
 
+    @property
+    def context(self) -> dict[str, str]:
+        return {"traceparent": self.header, "tracestate": self.state}
+
+    @property
+    def state(self) -> str:
+        """Longer than the limit of a saga's trace in version 0.3."""
+        return f"acme={self.span_id},padding={'x' * 250}"
+
 
 def new_trace(sampled: bool = True) -> Trace:
     return Trace(secrets.token_hex(16), secrets.token_hex(8), "01" if sampled else "00")

@@ -2,11 +2,13 @@
 # covers: protocols/http_client/client_span.cpp
 import base64
 import hmac
+import itertools
 import json
 import subprocess
 import threading
 import time
 import unittest
+from collections.abc import Callable
 from contextlib import closing
 from pathlib import Path
 from typing import Any
@@ -66,7 +68,7 @@ class TracedCase(unittest.TestCase):
         cls.node.start()
 
     def post(self, path: str, body: Any, user: str, trace: Trace) -> Any:
-        response = self.node.request("POST", path, body, user, headers={"traceparent": trace.header})
+        response = self.node.request("POST", path, body, user, headers=trace.context)
         self.assertTrue(response.ok, response.body)
         return response
 
@@ -74,6 +76,7 @@ class TracedCase(unittest.TestCase):
         def matches(request: Request) -> bool:
             return request.path.startswith(path) and trace.id in request.headers.get("traceparent", "")
         found: Request = eventually(f"a request to {path} in the trace", lambda: next(filter(matches, self.mock.requests), None))
+        self.assertEqual(found.headers.get("tracestate"), trace.state)
         return found
 
     def client_span(self, request: Request, trace: Trace) -> Span:
@@ -89,6 +92,14 @@ class TracedCase(unittest.TestCase):
 
     def stored_trace_ids(self, user: str) -> list[str]:
         return [event["traceId"] for event in self.stored_events(user)]
+
+    def event_properties(self, user: str, send: Callable[[], object]) -> dict[str, str]:
+        """The user properties with which an MQTT subscriber gets the event that `send` causes."""
+        with Client(self.node.mqtt_port) as subscriber:
+            subscriber.connect(user=user)
+            subscriber.subscribe(f"$bv/events/cart/{user}/#")
+            send()
+            return dict(subscriber.receive().properties["user_properties"])
 
     def assert_not_recorded(self, text: str) -> None:
         self.assertNotIn(text, json.dumps(self.collector.spans()))
@@ -115,7 +126,7 @@ class PropagationTest(TracedCase):
         for name, entry in ENTRIES.items():
             with self.subTest(name):
                 user, trace = f"sampled-{name}", new_trace()
-                returned = entry.send(self.node, user, trace.header)
+                returned = entry.send(self.node, user, trace.context)
                 span = self.collector.entry_span(trace)
                 self.assertEqual((span["kind"], span["name"]), (entry.kind, entry.span_name))
                 expected = entry.tags | {"bv.tenant": "default"}
@@ -130,24 +141,45 @@ class PropagationTest(TracedCase):
         traces = {name: new_trace(sampled=False) for name in ENTRIES}
         for name, trace in traces.items():
             with self.subTest(name):
-                ENTRIES[name].send(self.node, f"unsampled-{name}", trace.header)
+                ENTRIES[name].send(self.node, f"unsampled-{name}", trace.context)
                 self.assertEqual(self.stored_trace_ids(f"unsampled-{name}"), [trace.id])
         later = new_trace()  # spans are exported in order
-        by_rest(self.node, "later", later.header)
+        by_rest(self.node, "later", later.context)
         self.collector.entry_span(later)
         self.assertEqual([name for name, trace in traces.items() if self.collector.spans(trace.id)], [])
 
     def test_every_protocol_starts_a_trace_for_a_malformed_traceparent(self) -> None:
-        for name, entry in ENTRIES.items():
-            with self.subTest(name):
-                entry.send(self.node, f"malformed-{name}", f"00-{'0' * 32}-00f067aa0ba902b7-01")
-                [trace_id] = self.stored_trace_ids(f"malformed-{name}")
+        traces = (Trace("0" * 32, "00f067aa0ba902b7", "01"), Trace(new_trace().id, "0" * 16, "01"))
+        for (name, entry), trace in itertools.product(ENTRIES.items(), traces):
+            with self.subTest(name, header=trace.header):
+                user = f"malformed-{name}-{trace.span_id}"
+                entry.send(self.node, user, trace.context)
+                [trace_id] = self.stored_trace_ids(user)
+                self.assertNotEqual(trace_id, trace.id)
                 self.assertEqual(self.collector.wait_for("the root", trace_id, lambda span: "parentId" not in span)["name"], entry.span_name)
 
-    def test_a_trace_id_without_a_span_id_is_kept_and_its_request_is_the_root(self) -> None:
-        trace = Trace(new_trace().id, "0" * 16, "01")
-        by_rest(self.node, "rootless", trace.header)
-        self.assertEqual(self.collector.wait_for("the root", trace.id, lambda span: "parentId" not in span)["name"], ENTRIES["rest"].span_name)
+    def test_every_protocol_but_caf_passes_on_the_tracestate(self) -> None:
+        for name, sampled in itertools.product(ENTRIES, (True, False)):
+            with self.subTest(name, sampled=sampled):
+                user, trace = f"state-{name}-{sampled}", new_trace(sampled)
+                properties = self.event_properties(user, lambda: ENTRIES[name].send(self.node, user, trace.context))
+                self.assertRegex(properties["traceparent"], f"^00-{trace.id}-[0-9a-f]{{16}}-{trace.flags}$")
+                self.assertEqual(properties.get("tracestate"), None if name == "caf" else trace.state)
+
+    def test_a_repeated_traceparent_property_starts_a_trace(self) -> None:
+        trace = new_trace()
+        with Client(self.node.mqtt_port) as client:
+            client.connect(user="twice")
+            client.subscribe("$bv/responses/#")
+            client.publish("$bv/commands/cart/twice/addItem", json.dumps(MUG), user_properties=[("traceparent", trace.header)] * 2)
+            client.receive()
+        [trace_id] = self.stored_trace_ids("twice")
+        self.assertNotEqual(trace_id, trace.id)
+
+    def test_websocket_messages_inherit_the_tracestate_of_the_handshake(self) -> None:
+        trace = new_trace()
+        with closing(WebSocket(self.node.port, {"X-User-Id": "heir", **trace.context})) as connection:
+            self.assertEqual(self.event_properties("heir", lambda: connection.ask(add_item_message("heir")))["tracestate"], trace.state)
 
     def test_caf_reads_and_queries_continue_the_callers_trace(self) -> None:
         with closing(RawClient(self.node)) as client:
@@ -198,11 +230,7 @@ class PropagationTest(TracedCase):
         location = self.post("/api/webhooks", endpoint, "boss", new_trace()).headers["location"]
         self.addCleanup(self.node.request, "DELETE", location, user="boss")
         trace = new_trace()
-        with Client(self.node.mqtt_port) as subscriber:
-            subscriber.connect(user="watched")
-            subscriber.subscribe("$bv/events/cart/watched/#")
-            by_rest(self.node, "watched", trace.header)
-            traceparent = dict(subscriber.receive().properties["user_properties"])["traceparent"]
+        traceparent = self.event_properties("watched", lambda: by_rest(self.node, "watched", trace.context))["traceparent"]
         self.collector.wait_for_path(self.collector.span_of(traceparent), self.collector.entry_span(trace))
         request = self.outgoing_request("/hooks", trace)
         self.assertEqual(self.client_span(request, trace)["tags"]["messaging.message.id"], request.headers["webhook-id"])
@@ -224,12 +252,14 @@ class PropagationTest(TracedCase):
         self.post("/api/shows/s1/sales", {"order": "o-1"}, "ada", trace)
         span = self.collector.span_of(self.handler_call(trace)["context"]["traceparent"])
         self.assertEqual((span["kind"], span["name"]), ("CLIENT", "show/decide"))
+        self.assertEqual(self.handler_call(trace)["context"]["tracestate"], trace.state)
         self.collector.wait_for_path(span, self.collector.entry_span(trace))
 
     def test_a_remote_workflow_gets_the_trace_of_its_start(self) -> None:
         trace = new_trace()
         self.post("/api/bv/sagas/purchase-1/start", {"definition": "purchase", "input": "{}"}, "boss", trace)
         self.collector.wait_for_path(self.collector.span_of(self.handler_call(trace)["traceparent"]), self.collector.entry_span(trace))
+        self.assertEqual(self.handler_call(trace)["tracestate"], trace.state)
 
 
 class StopTest(TracedCase):
@@ -269,22 +299,24 @@ class WithoutTracingTest(TracedCase):
             correlation_id = self.stored_events(user)[0]["correlationId"]
             self.assertEqual(self.stored_trace_ids(user), [correlation_id] * 2)
 
-    def test_a_trace_id_is_kept_although_the_span_id_is_invalid(self) -> None:
+    def test_a_trace_is_not_continued_if_the_span_id_is_invalid(self) -> None:
         for number, span_id in enumerate(("0" * 16, "00F067AA0BA902B7")):
             for send in (by_rest, by_rpc):
                 user, trace = f"{send.__name__}-{number}", Trace(new_trace().id, span_id, "01")
-                send(self.node, user, trace.header)
-                self.assertEqual(self.stored_trace_ids(user), [trace.id])
+                send(self.node, user, trace.context)
+                [trace_id] = self.stored_trace_ids(user)
+                self.assertNotEqual(trace_id, trace.id)
 
     def test_an_rpc_command_is_stored_with_its_own_traceparent_and_no_correlation_id(self) -> None:
         trace = new_trace()
         with Client(self.node.mqtt_port) as subscriber:
             subscriber.connect(user="exact")
             subscriber.subscribe("$bv/events/cart/exact/#")
-            by_rpc(self.node, "exact", trace.header)
+            by_rpc(self.node, "exact", trace.context)
             event = subscriber.receive()
         self.assertEqual(json.loads(event.text)["correlationId"], "")
         self.assertEqual(dict(event.properties["user_properties"])["traceparent"], trace.header)
+        self.assertEqual(dict(event.properties["user_properties"])["tracestate"], trace.state)
 
 
 @needs_apps

@@ -1,4 +1,4 @@
-"""A command with a traceparent on every protocol that needs no broker, and the span that it must have."""
+"""A command with a trace context on every protocol that needs no broker, and the span that it must have."""
 import json
 import subprocess
 from collections.abc import Callable
@@ -14,6 +14,7 @@ from mqtt_client import Client
 from web_socket import WebSocket
 from wires import TIMEOUT_S, told_by_rpc
 
+Context = dict[str, str]  # traceparent, and optionally tracestate
 MUG = {"sku": "MUG-1"}
 ADD_ITEM_ROUTE = "/api/actors/{type}/{id}/{command}"
 ADD_ITEM_METHOD = "ecommerce.cart.v1.CartService/AddItem"
@@ -30,31 +31,32 @@ def add_item_frame(user: str) -> bytes:
 
 # Each of these adds an item to the user's cart, and returns the response's traceparent if the protocol has one.
 
-def by_rest(node: Node, user: str, traceparent: str) -> str | None:
-    return str(add_item(node, user, headers={"traceparent": traceparent}).headers["traceparent"])
+def by_rest(node: Node, user: str, context: Context) -> str | None:
+    return str(add_item(node, user, headers=context).headers["traceparent"])
 
 
-def by_graphql(node: Node, user: str, traceparent: str) -> str | None:
-    return str(node.request("POST", "/api/graphql", add_item_mutation(user), user, headers={"traceparent": traceparent}).headers["traceparent"])
+def by_graphql(node: Node, user: str, context: Context) -> str | None:
+    return str(node.request("POST", "/api/graphql", add_item_mutation(user), user, headers=context).headers["traceparent"])
 
 
-def by_graphql_socket(node: Node, user: str, traceparent: str) -> str | None:
+def by_graphql_socket(node: Node, user: str, context: Context) -> str | None:
     with closing(WebSocket(node.port, {"X-User-Id": user}, path="/api/graphql")) as connection:
         connection.send({"type": "connection_init"})
         assert connection.next() == {"type": "connection_ack"}
-        connection.ask({"type": "subscribe", "id": "1", "payload": add_item_mutation(user) | {"extensions": {"traceparent": traceparent}}})
+        connection.ask({"type": "subscribe", "id": "1", "payload": add_item_mutation(user) | {"extensions": context}})
     return None
 
 
-def by_grpc(node: Node, user: str, traceparent: str) -> str | None:
+def by_grpc(node: Node, user: str, context: Context) -> str | None:
+    metadata = [argument for name, value in context.items() for argument in ("-H", f"{name}: {value}")]
     printed = subprocess.run(["curl", "-sSi", "--http2-prior-knowledge", "-H", "Content-Type: application/grpc", "-H", f"X-User-Id: {user}",
-                              "-H", f"traceparent: {traceparent}", "--data-binary", "@-", f"http://127.0.0.1:{node.port}/{ADD_ITEM_METHOD}"],
+                              *metadata, "--data-binary", "@-", f"http://127.0.0.1:{node.port}/{ADD_ITEM_METHOD}"],
                              input=add_item_frame(user), capture_output=True, check=True, timeout=TIMEOUT_S).stdout
     return printed.partition(b"traceparent: ")[2].split()[0].decode()
 
 
-def by_grpc_web(node: Node, user: str, traceparent: str) -> str | None:
-    headers = {"Content-Type": "application/grpc-web", "traceparent": traceparent}
+def by_grpc_web(node: Node, user: str, context: Context) -> str | None:
+    headers = {"Content-Type": "application/grpc-web", **context}
     return str(node.request("POST", "/" + ADD_ITEM_METHOD, add_item_frame(user), user, headers=headers).headers["traceparent"])
 
 
@@ -62,35 +64,35 @@ def add_item_message(user: str) -> dict[str, Any]:
     return {"type": "command", "id": 1, "entity": f"cart/{user}", "command": {"addItem": MUG}}
 
 
-def by_websocket(node: Node, user: str, traceparent: str) -> str | None:
+def by_websocket(node: Node, user: str, context: Context) -> str | None:
     with closing(WebSocket(node.port, {"X-User-Id": user})) as connection:
-        return connection.ask(add_item_message(user) | {"traceparent": traceparent}).get("traceparent")
+        return connection.ask(add_item_message(user) | context).get("traceparent")
 
 
-def by_rpc(node: Node, user: str, traceparent: str) -> str | None:
-    command = {"kind": "command", "type": "cart", "id": user, "command": "addItem", "body": MUG, "traceparent": traceparent}
+def by_rpc(node: Node, user: str, context: Context) -> str | None:
+    command = {"kind": "command", "type": "cart", "id": user, "command": "addItem", "body": MUG, **context}
     assert told_by_rpc(node, [command], user=user) == [""]
     return None
 
 
-def by_caf(node: Node, user: str, traceparent: str) -> str | None:
+def by_caf(node: Node, user: str, context: Context) -> str | None:
     with closing(RawClient(node)) as client:
         assert error_code(client.request("login", "", user, "")) == ""
-        assert error_code(client.request("command", f"cart/{user}", "addItem", json.dumps(MUG), "", traceparent)) == ""
+        assert error_code(client.request("command", f"cart/{user}", "addItem", json.dumps(MUG), "", context["traceparent"])) == ""
     return None
 
 
-def by_mqtt(node: Node, user: str, traceparent: str) -> str | None:
+def by_mqtt(node: Node, user: str, context: Context) -> str | None:
     with Client(node.mqtt_port) as client:
         client.connect(user=user)
         client.subscribe("$bv/responses/#")
-        client.publish(f"$bv/commands/cart/{user}/addItem", json.dumps(MUG), user_properties=[("traceparent", traceparent)])
+        client.publish(f"$bv/commands/cart/{user}/addItem", json.dumps(MUG), user_properties=list(context.items()))
         return str(dict(client.receive().properties["user_properties"])["traceparent"])
 
 
 @dataclass
 class Entry:
-    send: Callable[[Node, str, str], str | None]
+    send: Callable[[Node, str, Context], str | None]
     kind: str
     span_name: str
     tags: dict[str, str]

@@ -79,7 +79,7 @@ class FailoverTraceTest(unittest.TestCase):
         traces, saga_trace = {name: new_trace() for name in (*ENTRIES, "kafka")}, new_trace()
         self.kafka.produce(self.topics["commands"], [add_item_record("kafka")], "-H", f"traceparent={traces['kafka'].header}")
         for name, entry in ENTRIES.items():
-            entry.send(follower, name, traces[name].header)
+            entry.send(follower, name, traces[name].context)
         for trace in traces.values():
             # A crash loses the spans that were not exported.
             command = eventually("the command has a span", lambda: [span for span in self.collector.spans(trace.id) if "bv.command" in span["tags"]],

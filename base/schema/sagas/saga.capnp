@@ -175,7 +175,7 @@ struct Start {
   version @1 :UInt32 $Bv.doc("0 for the latest version.");
   input @2 :Data $Bv.maxLength(262144);
   follower @3 :Follower $Bv.optional;
-  trace @4 :Text $Bv.maxLength(256);
+  trace @4 :Text $Bv.maxLength(568);
   correlation @5 :Text $Bv.maxLength(256);
   owner @6 :Text $Bv.maxLength(1024);
 }

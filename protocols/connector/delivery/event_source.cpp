@@ -7,6 +7,7 @@
 #include "base/mutation.hpp"
 #include "base/schema/json/envelope.hpp"
 #include "base/schema/personal.hpp"
+#include "base/trace_context.hpp"
 
 namespace bv::connector {
 namespace {
@@ -23,7 +24,7 @@ std::unique_ptr<message_page> empty_page(std::uint64_t through, std::string loss
   return page;
 }
 
-/// The sizes of a message's ID, entity, traceparent, correlation ID and body, which a page's text has in this order.
+/// The sizes of a message's ID, entity, trace, correlation ID and body, which a page's text has in this order.
 using text_sizes = std::array<std::size_t, 5>;
 
 /// Called when the text is complete, because it moves while it grows.
@@ -36,6 +37,8 @@ void point_into_text(message_page& page, const std::vector<text_sizes>& sizes) {
       *views[part] = rest.substr(0, sizes[i][part]);
       rest.remove_prefix(sizes[i][part]);
     }
+    entry.tracestate = tracestate_in(entry.traceparent);
+    entry.traceparent = traceparent_in(entry.traceparent);
     entry.tenant = entry.entity.substr(0, entry.entity.find('/'));
     entry.key = entry.entity.substr(entry.tenant.size() + 1);
   }

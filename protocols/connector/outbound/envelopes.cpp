@@ -6,6 +6,7 @@
 
 #include "base/schema/json/envelope.hpp"
 #include "base/schema/json/text_writer.hpp"
+#include "base/trace_context.hpp"
 
 namespace bv::connector {
 namespace {
@@ -90,7 +91,8 @@ struct cloud_event_writer {
     out << R"(","tenantid":")" << logged.tenant << R"(","partitionkey":")" << key;
     // A string, because the integers of CloudEvents have 32 bits.
     (out << R"(","entityversion":")").number(logged.version) << '"';
-    append_if_present(out, R"(,"traceparent":)", logged.trace);
+    append_if_present(out, R"(,"traceparent":)", traceparent_in(logged.trace));
+    append_if_present(out, R"(,"tracestate":)", tracestate_in(logged.trace));
     append_if_present(out, R"(,"correlationid":)", logged.correlation);
     BV_TRY(write_payload((out << R"(,"datacontenttype":"application/json","data":)").flush(), event));
     body += '}';

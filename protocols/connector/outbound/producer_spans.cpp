@@ -14,6 +14,7 @@ void producer_spans::start(std::span<const message*> batch) {
   for (auto& event : batch) {
     const auto span = tracer_->start_child(event->traceparent, {}, runtime::span_kind::producer);
     if (!span) continue;
+    span->tracestate = event->tracestate;
     edge::describe_messaging(*span, system_, "send", destination_);
     span->set_text("messaging.message.id", event->id);
     span->set_text("bv.event.type", event->type);

@@ -1,7 +1,5 @@
 #include "protocols/edge/spans/request_span.hpp"
 
-#include <cstdint>
-#include <optional>
 #include <string>
 #include <utility>
 
@@ -10,43 +8,18 @@
 #include "runtime/tracing/tracer.hpp"
 
 namespace bv::edge {
-namespace {
 
-/// Clients that have only a trace ID send a span ID of zero, which W3C Trace Context forbids. Returns a valid traceparent
-/// with that trace ID, or nothing if `text` needs no repair or has no trace ID.
-std::optional<std::string> repair_traceparent(std::string_view text) {
-  if (text.size() != traceparent_size || !text.starts_with("00-") || parse_traceparent(text)) return std::nullopt;
-  const auto trace_id = parse_trace_id(schema::trace_id_of(text));
-  if (!trace_id) return std::nullopt;
-  return to_traceparent({*trace_id, 1, text.ends_with("00") ? std::uint8_t{0} : sampled_flag});
-}
-
-/// A later version starts with the fields of version 00, and only its sampled flag is known.
-std::optional<std::string> downgrade_traceparent(std::string_view text) {
-  const auto is_lowercase_hex = [](char digit) {
-    return (digit >= '0' && digit <= '9') || (digit >= 'a' && digit <= 'f');
-  };
-  if (text.size() < traceparent_size || text.starts_with("00") || text.starts_with("ff")) return std::nullopt;
-  if (!is_lowercase_hex(text[0]) || !is_lowercase_hex(text[1])) return std::nullopt;
-  if (text.size() > traceparent_size && text[traceparent_size] != '-') return std::nullopt;
-  auto context = parse_traceparent(std::string("00").append(text.substr(2, traceparent_size - 2)));
-  if (!context) return std::nullopt;
-  context->flags &= sampled_flag;
-  return to_traceparent(*context);
-}
-
-}  // namespace
-
-request_span::request_span(runtime::tracer& tracer, std::string_view remote_traceparent, runtime::caller& from,
+request_span::request_span(runtime::tracer& tracer, const remote_trace& remote, runtime::caller& from,
                            runtime::span_kind kind)
     : tracer_(&tracer) {
-  const auto downgraded = downgrade_traceparent(remote_traceparent);
-  if (downgraded) remote_traceparent = *downgraded;
-  const auto repaired = repair_traceparent(remote_traceparent);
-  auto started = tracer.start_request(repaired ? *repaired : remote_traceparent, kind);
+  const auto parent = remote.parent();
+  const auto downgraded = parent && !remote.traceparent().starts_with("00") ? to_traceparent(*parent) : std::string();
+  auto started = tracer.start_request(downgraded.empty() ? remote.traceparent() : downgraded, kind);
   span_ = std::move(started.span);
-  if (span_ && repaired) span_->parent_id = 0;
-  from.trace = std::move(started.traceparent);
+  const bool has_state = parent && !remote.tracestate().empty() && tracer.keeps_tracestate();
+  const auto tracestate = has_state ? normalize_tracestate(remote.tracestate()) : std::string();
+  if (span_) span_->tracestate = tracestate;
+  from.trace = make_trace(std::move(started.traceparent), tracestate);
   if (from.correlation.empty()) from.correlation = schema::trace_id_of(from.trace);
 }
 

@@ -21,10 +21,13 @@ class caller;
 class request_span {
  public:
   request_span() = default;
-  /// Continues the trace of `remote_traceparent`, or starts one if that is empty or malformed. Sets `from.trace`, and
-  /// makes the trace ID the correlation ID if `from` has none. `tracer` must outlive the call of end().
-  request_span(runtime::tracer& tracer, std::string_view remote_traceparent, runtime::caller& from,
+  /// Continues the remote trace with its tracestate, or starts one if it has no valid traceparent. Sets `from.trace`,
+  /// and makes the trace ID the correlation ID if `from` has none. `tracer` must outlive the call of end().
+  request_span(runtime::tracer& tracer, const remote_trace& remote, runtime::caller& from,
                runtime::span_kind kind = runtime::span_kind::server);
+  request_span(runtime::tracer& tracer, std::string_view remote_traceparent, runtime::caller& from,
+               runtime::span_kind kind = runtime::span_kind::server)
+      : request_span(tracer, remote_trace(remote_traceparent), from, kind) {}
 
   /// Null if the request is not recorded, or if the span has ended.
   [[nodiscard]] runtime::span* get() const { return span_ && span_->end == timestamp{} ? span_.get() : nullptr; }

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <type_traits>
 
-#include "base/schema/json/envelope.hpp"
+#include "base/trace_context.hpp"
 #include "protocols/edge/call_note.hpp"
 #include "protocols/edge/principal.hpp"
 #include "protocols/edge/spans/request_span.hpp"
@@ -20,8 +20,6 @@ result<runtime::command_request> with_sound_caller(runtime::command_request requ
   auto& from = request.from;
   if (!from.principal.empty()) BV_TRY(edge::believed_principal(from.principal, "principal"));
   if (!from.correlation.empty()) BV_TRY(edge::check_correlation(from.correlation, "correlation"));
-  // One that is malformed counts as not given, as its specification wants.
-  if (from.trace.size() != traceparent_size || schema::trace_id_of(from.trace).empty()) from.trace.clear();
   return request;
 }
 
@@ -145,7 +143,7 @@ class session final : public wire::Node::Server {
         [](Context& to, const auto& got) { write(got, to.getResults().initAnswer()); });
   }
 
-  /// Without tracing, a command is stored with the traceparent that it has, or with none. Only commands carry one.
+  /// Without tracing, a command is stored with the trace that it has, or with none. Only commands carry one.
   template <class Request>
   edge::request_span start_span(edge::call_note& note, result<Request>& request) const {
     runtime::caller untraced;
@@ -156,7 +154,10 @@ class session final : public wire::Node::Server {
       if (request) tenant = request->entity.tenant();
     }
     edge::request_span span;
-    if (node_.tracer && node_.tracer->options().enabled) span = edge::request_span(*node_.tracer, from->trace, *from);
+    if (node_.tracer && node_.tracer->options().enabled)
+      span = edge::request_span(*node_.tracer, remote_trace::inherited(from->trace), *from);
+    else if (node_.tracer && from->trace.size() > traceparent_size && !node_.tracer->keeps_tracestate())
+      from->trace.resize(traceparent_size);
     span.describe_call("capnp", "Node", note.method);
     if (auto* const recorded = span.get()) recorded->set_text(runtime::span_key::tenant, tenant);
     note.correlation = from->correlation;

@@ -5,6 +5,7 @@
 
 #include "base/schema/json/envelope.hpp"
 #include "base/text/base64.hpp"
+#include "base/trace_context.hpp"
 #include "runtime/cluster/members.hpp"
 #include "runtime/entities/remote_type.hpp"
 #include "runtime/mirror/mirror_cut.hpp"
@@ -97,7 +98,9 @@ result<void> lost_export::add_batch(bytes_view data, bytes& lines) {
     json_object json;
     json.text("entity", record.entity).number("version", record.version).time("at", record.at);
     if (record.command_id != hash128_value{}) json.text("commandIdHash", to_hex(record.command_id));
-    json.text("principal", record.principal).text("correlationId", record.correlation).text("trace", record.trace);
+    json.text("principal", record.principal)
+        .text("correlationId", record.correlation)
+        .text("trace", traceparent_in(record.trace));
     if (revoked.repeated) json.flag("repeated", true);
     if (!revoked.to_repeat.empty()) json.texts("toRepeat", revoked.to_repeat);
     auto next_offset = offset;

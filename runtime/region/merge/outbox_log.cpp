@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/schema/contract.hpp"
+#include "base/trace_context.hpp"
 #include "runtime/entities/entity.hpp"
 
 namespace bv::runtime::region {
@@ -186,7 +187,9 @@ std::optional<importer::numbered_record> outbox_log::record_after(std::uint64_t 
   const auto found = std::ranges::upper_bound(records_, std::max(position, confirmed_), {}, position_of);
   if (found == records_.end()) return std::nullopt;
   const auto& first = *found->front();
-  import_record record{first.entity.text(), {}, first.at, first.principal, first.trace, first.correlation};
+  // Without the tracestate: the primary is upgraded last, and version 0.3 cannot process it.
+  const std::string traceparent(traceparent_in(first.trace));
+  import_record record{first.entity.text(), {}, first.at, first.principal, traceparent, first.correlation};
   record.events.reserve(found->size());
   for (const auto& event : *found) record.events.push_back({event->ordinal, event->payload});
   return importer::numbered_record{position_of(*found), std::move(record)};

@@ -25,7 +25,7 @@ struct service_request {
   bytes body;
   /// The same for every repetition of a call: the service must act on it once and answer the same each time.
   std::string idempotency_key;
-  std::string trace;           ///< W3C traceparent or empty
+  std::string trace;           ///< W3C traceparent and tracestate (base/trace_context.hpp), or empty
   timestamp deadline;          ///< after it nobody listens
   std::string tenant = {};     ///< of the saga: ids and keys are unique within it only
   duration attempt_timeout{};  ///< if not 0, it replaces backpressure_policy::call_timeout

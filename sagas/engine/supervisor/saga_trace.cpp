@@ -42,7 +42,8 @@ saga_trace::saga_trace(runtime::tracer& tracing, entity_key self, const trace_co
       self_(std::move(self)),
       origin_(origin),
       parent_id_(origin.span_id),
-      definition_(first.definition) {
+      definition_(first.definition),
+      tracestate_(tracestate_in(first.trace)) {
   if (mutated("saga-span-per-leader")) origin_ = derived_context(origin, std::to_string(tracing.now().ns));
   begin_iteration(first);
   if (!recovered) return;
@@ -71,6 +72,7 @@ const trace_context& saga_trace::attempt_context() {
 }
 
 void saga_trace::describe(runtime::span& target) const {
+  target.tracestate = tracestate_;
   target.set_entity(self_);
   target.set_text(runtime::span_key::saga_name, definition_);
   const auto id = self_.id();

@@ -4,7 +4,7 @@
 //              │             └─ retry NAME ── the calls of that attempt
 //              └─ compensate NAME ── likewise
 //
-// The run stores only the traceparent of its start. Every span ID is derived from that and from the run's state, so a
+// The run stores only the trace of its start. Every span ID is derived from that and from the run's state, so a
 // supervisor on another node, or after a long wait, continues the spans that an earlier one left open.
 #pragma once
 
@@ -33,11 +33,11 @@ class saga_trace {
   void on_working(const run::state& state);
 
   /// The parent of the supervisor's own commands.
-  [[nodiscard]] std::string run_traceparent() const { return to_traceparent(run_.context); }
+  [[nodiscard]] std::string run_trace() const { return run_.trace(); }
   /// The parent of a child saga. It is stored in the start command, so it is the same for every attempt.
-  [[nodiscard]] std::string step_traceparent() const { return to_traceparent(step_ ? step_->context : run_.context); }
+  [[nodiscard]] std::string step_trace() const { return step_ ? step_->trace() : run_.trace(); }
   /// The parent of the current calls.
-  [[nodiscard]] std::string attempt_traceparent() { return to_traceparent(attempt_context()); }
+  [[nodiscard]] std::string attempt_trace() { return make_trace(to_traceparent(attempt_context()), tracestate_); }
   /// Starts the span of a call to an outside service. It includes the wait in the service's queue.
   [[nodiscard]] runtime::open_span start_call(std::string_view service, std::uint16_t branch_number);
 
@@ -68,6 +68,7 @@ class saga_trace {
   trace_context origin_;
   const std::uint64_t parent_id_;
   const std::string definition_;
+  const std::string tracestate_;
 
   runtime::span run_;  ///< of iteration_; copied when it is reported
   std::uint64_t iteration_ = 0;

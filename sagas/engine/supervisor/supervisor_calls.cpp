@@ -45,7 +45,7 @@ void supervisor::trace_committed(const run::state& state, bool recovered) {
   if (!trace_) {
     auto* const tracing = services_.tracing();
     if (!tracing || !tracing->records(state.trace)) return;
-    const auto origin = parse_traceparent(state.trace);
+    const auto origin = parse_traceparent(traceparent_in(state.trace));
     if (!origin) return;
     trace_ = std::make_unique<saga_trace>(*tracing, self_, *origin, state, recovered);
   }
@@ -154,7 +154,7 @@ runtime::command_request supervisor::request_for(const branch& one, entity_key w
     request.voids =
         command_id({static_cast<std::uint16_t>(one.number & ~cancel_branch), one.asked}, run::status::running);
   request.deadline = attempt_deadline();
-  if (trace_) request.from.trace = trace_->attempt_traceparent();
+  if (trace_) request.from.trace = trace_->attempt_trace();
   return request;
 }
 
@@ -170,7 +170,7 @@ runtime::command_request supervisor::request_to(entity_key who, bytes command, s
           .command = std::move(command),
           .command_id = std::move(id),
           .from = {.principal = {},
-                   .trace = trace_ ? trace_->run_traceparent() : std::string(),
+                   .trace = trace_ ? trace_->run_trace() : std::string(),
                    .correlation = {},
                    .source = runtime::origin::saga,
                    .cause = cause_},
@@ -280,7 +280,7 @@ void supervisor::ask_service(branch& one) {
       recovered_ && !working_.is_workflow && definition_->journaled == progress::checkpoints;
   service_request request{.body = std::move(one.asked.body),
                           .idempotency_key = command_id(one, working_.status),
-                          .trace = traced ? traced->traceparent() : latest_.trace,
+                          .trace = traced ? traced->trace() : latest_.trace,
                           .deadline = service->second->policy().backpressure ? wake_at(working_) : attempt_deadline(),
                           .tenant = std::string(self_.tenant()),
                           .attempt_timeout = is_http ? options().answer_within : duration{},
@@ -329,7 +329,7 @@ void supervisor::ask_saga(const branch& one) {
   const bool starts = one.asked.to == call::target::saga;
   const auto wish =
       starts ? start_command(one.asked, {.follower = me,
-                                         .trace = trace_ ? trace_->step_traceparent() : latest_.trace,
+                                         .trace = trace_ ? trace_->step_trace() : latest_.trace,
                                          .correlation = latest_.correlation,
                                          .owner = working_.owner.value_or("")})
              : run::command(run::join{me, one.asked.to == call::target::saga_cancel, truncated_reason(one.asked.body)});

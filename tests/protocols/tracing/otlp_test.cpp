@@ -55,6 +55,16 @@ TEST_CASE("otlp: a successful root span has no parent and no status, and a batch
   CHECK_FALSE(fields_at(request, {1, 2, 2}).text(15).has_value());
 }
 
+TEST_CASE("otlp: a span has a trace state only if its request had one") {
+  const auto span = test::sample_span();
+  const std::vector<runtime::finished_span> spans{span};
+  const auto without_state = encode_otlp({}, spans);
+  CHECK_FALSE(fields_at(without_state, {1, 2, 2}).text(3).has_value());
+  span->tracestate = "acme=1";
+  const auto with_state = encode_otlp({}, spans);
+  CHECK(fields_at(with_state, {1, 2, 2}).text(3) == "acme=1"sv);
+}
+
 TEST_CASE("otlp: a response reports rejected spans only if it is complete") {
   constexpr auto response = "\x0a\x07\x08\x03\x12\x03old"sv;
   CHECK(decode_otlp_response(response).spans == 3);

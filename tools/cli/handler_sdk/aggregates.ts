@@ -15,6 +15,7 @@ export interface Context {
   random: number;
   /** The command's W3C trace context, if it has one. */
   traceparent?: string;
+  tracestate?: string;
 }
 
 type RemoteType = keyof RemoteAggregates;

@@ -10,6 +10,7 @@
 #include "base/schema/json/json.hpp"
 #include "base/schema/json/json_tape.hpp"
 #include "base/text/utf8.hpp"
+#include "base/trace_context.hpp"
 #include "runtime/refusal.hpp"
 #include "tools/server/remote/wide_integers.hpp"
 
@@ -263,7 +264,8 @@ result<void> batch::add(const handlers_contract& of, const runtime::remote_type:
   add_text(call, "now", to_rfc3339(question.now));
   add_text(call, "principal", question.principal);
   add_text(call, "commandId", question.command_id);
-  if (!question.trace.empty()) add_text(call, "traceparent", question.trace);
+  if (!question.trace.empty()) add_text(call, "traceparent", traceparent_in(question.trace));
+  if (const auto state = tracestate_in(question.trace); !state.empty()) add_text(call, "tracestate", state);
   end_call(call += '}', {&of, &of.whole->commands()[member.ordinal], wide});
   return {};
 }

@@ -10,6 +10,7 @@
 #include "base/schema/tombstone.hpp"
 #include "base/schema/validation.hpp"
 #include "base/text/base64.hpp"
+#include "base/trace_context.hpp"
 #include "protocols/edge/json_text.hpp"
 #include "sagas/engine/core.hpp"
 #include "sagas/engine/http/http_call.hpp"
@@ -298,7 +299,8 @@ class remote_session final : public sagas::workflow_session {
     out.open('{').text("op", "resume").text("tenant", run_.tenant()).text("saga", function_->saga);
     out.number("version", function_->version).text("run", run_.id()).number("iteration", state.iteration);
     if (state.owner) out.text("owner", *state.owner);
-    if (!state.trace.empty()) out.text("traceparent", state.trace);
+    if (!state.trace.empty()) out.text("traceparent", traceparent_in(state.trace));
+    if (const auto tracestate = tracestate_in(state.trace); !tracestate.empty()) out.text("tracestate", tracestate);
     out.text("startedAt", to_rfc3339(sagas::workflow_time(state, 0)));
     out.raw("input", *static_cast<const std::string*>(input_.get())).raw("history", "[" + history_ + "]");
     const auto& context = function_->context;

@@ -39,6 +39,28 @@ TEST_CASE("outgoing connector: each envelope has the event's ID, personal fields
   CHECK_FALSE(headers.contains("traceparent"));
 }
 
+TEST_CASE("outgoing connector: a tracestate has its own header and its own CloudEvents attribute") {
+  const std::string traceparent = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01";
+  header_builder builder({}, "ce_");
+  const auto headers = builder.headers_of({.traceparent = traceparent, .tracestate = "acme=1"});
+  REQUIRE(headers.size() == 2);
+  CHECK(headers[1].name == "tracestate");
+  CHECK(headers[1].value == "acme=1");
+
+  const auto trace = traceparent + " acme=1";
+  const commerce::cart::event added = commerce::cart::item_added{};
+  const auto payload = commerce::cart::contract::encode(added);
+  runtime::borrowed_event logged;
+  logged.entity = "default/cart/ada";
+  logged.tenant = "default";
+  logged.ordinal = static_cast<std::uint16_t>(added.index());
+  logged.trace = trace;
+  std::string body;
+  REQUIRE(envelope_writer({.envelope = envelope_format::cloudevents}, "node")(
+      body, {logged, commerce::cart::contract::reflection(), "3-1", "added", payload}));
+  CHECK(body.find(traceparent + R"(","tracestate":"acme=1")") != std::string::npos);
+}
+
 TEST_CASE("outgoing connector: a secret is empty also where personal fields are decrypted") {
   struct marking_keys final : edge::personal_keys {
     result<std::string> seal(std::string_view, std::string_view, std::string_view) override { return std::string(); }

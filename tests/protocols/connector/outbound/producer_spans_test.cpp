@@ -15,6 +15,7 @@ struct producer_fixture {
     event.key = "order/o-17";
     event.body = "{}";
     event.traceparent = traceparent;
+    event.tracestate = "acme=1";
     return event;
   }
 
@@ -39,6 +40,7 @@ TEST_CASE_FIXTURE(producer_fixture, "producer spans: only a recorded message is 
   const auto recorded = tracer.recent();
   REQUIRE(recorded.size() == 1);
   CHECK(recorded[0]->traceparent() == header);
+  CHECK(recorded[0]->tracestate == "acme=1");
   CHECK(span_id_text(recorded[0]->parent_id) == "b7ad6b7169203331");
   CHECK(recorded[0]->name == "send orders");
   CHECK(recorded[0]->text(runtime::span_key::entity_id) == "o-17");

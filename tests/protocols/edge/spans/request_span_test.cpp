@@ -51,6 +51,16 @@ TEST_CASE_FIXTURE(span_fixture, "request span: a later version of traceparent is
   CHECK_FALSE(continues("0x", ""));
 }
 
+TEST_CASE_FIXTURE(span_fixture, "request span: it has the tracestate only while the tracer keeps it") {
+  const remote_trace remote(sampled_parent, "acme=1 , beta=2");
+  const request_span kept(tracer, remote, from);
+  CHECK(kept.get()->tracestate == "acme=1,beta=2");
+  CHECK(from.trace == kept.get()->traceparent() + " acme=1,beta=2");
+  tracer.keep_tracestate_if([] { return false; });
+  const request_span dropped(tracer, remote, from);
+  CHECK(from.trace == dropped.get()->traceparent());
+}
+
 TEST_CASE_FIXTURE(span_fixture, "request span: a rejection is no failure, and its message is not recorded") {
   const request_span span(tracer, "malformed", from, runtime::span_kind::consumer);
   span.describe_message("kafka", "");

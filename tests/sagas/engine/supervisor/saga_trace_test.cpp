@@ -123,6 +123,20 @@ TEST_CASE("saga trace: an unsampled run has no spans, and passes its traceparent
   CHECK(world.calls().at(0).request.trace == unsampled);
 }
 
+TEST_CASE("saga trace: the longest tracestate reaches a child's call and every span") {
+  const auto tracestate = "a=" + std::string(254, 'x') + ",b=" + std::string(253, 'x');
+  REQUIRE(tracestate.size() == tracestate_size_max);
+  saga_world world(
+      {workflow_of("parent", [](test_run& run) { return workflow_result{run.ask(child_run("child", "7")).body}; }),
+       workflow_of("child", [](test_run& run) { return workflow_result{run.ask(request("bank", "x")).body}; })});
+  world.add_service("bank");
+  start_traced(world, "parent", {}, make_trace(std::string(start_traceparent), tracestate));
+  world.run_until_quiet();
+  CHECK(tracestate_in(world.calls().at(0).request.trace) == tracestate);
+  CHECK(last_span_named(world, "call bank").tracestate == tracestate);
+  for (const auto& ended : world.tracing.recent()) CHECK(ended->tracestate == tracestate);
+}
+
 TEST_CASE("saga trace: a workflow's sleep outlasts a crash, its child is below its step, and names have no IDs") {
   const auto parent = [](test_run& run) {
     run.ask(command("lock", "secret", "take"));

@@ -6,6 +6,22 @@
 #include "base/assert.hpp"
 
 namespace bv::http_client {
+namespace {
+
+result<void> use_client_certificate(ssl_st& session, const std::string& certificate, const std::string& key) {
+  // This context only reads and checks the files.
+  BV_ASSIGN(const auto identity, openssl::new_context(openssl::role::client));
+  BV_TRY(openssl::use_certificate(*identity, certificate, key));
+  STACK_OF(X509)* chain = nullptr;
+  SSL_CTX_get0_chain_certs(identity.get(), static_cast<void*>(&chain));
+  if (SSL_use_cert_and_key(&session, SSL_CTX_get0_certificate(identity.get()), SSL_CTX_get0_privatekey(identity.get()),
+                           chain, 1) == 1)
+    return {};
+  return failure(error_kind::invalid, "certificate_unreadable", certificate + ": " + openssl::last_words(),
+                 certificate);
+}
+
+}  // namespace
 
 result<openssl::session> authorities::session_with(const std::string& host) {
   if (!context_) {
@@ -18,6 +34,10 @@ result<openssl::session> authorities::session_with(const std::string& host) {
   }
   openssl::session made(SSL_new(context_.get()));
   BV_ASSERT(made != nullptr, "OpenSSL has memory");
+  if (!certificate_.empty()) {
+    if (const auto used = use_client_certificate(*made, certificate_, key_); !used)
+      return failure(error_kind::unavailable, "tls_failed", used.error().message, used.error().context);
+  }
   SSL_set_hostflags(made.get(), X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS);
   if (X509_VERIFY_PARAM_set1_ip_asc(SSL_get0_param(made.get()), host.c_str()) == 1) return made;
   // Only a name is told to the server (RFC 6066 section 3).

@@ -20,6 +20,7 @@
 #include <optional>
 #include <utility>
 
+#include "base/trace_context.hpp"
 #include "protocols/http_client/answer_reader.hpp"
 #include "protocols/http_client/client_span.hpp"
 #include "protocols/http_client/connector.hpp"
@@ -49,7 +50,7 @@ std::vector<std::string> tunnel_targets_of(const address& server) {
 }
 
 /// Error `bad_request` if a text could end its line, and so add to the request.
-result<std::string> bytes_of(const request& what, const address& to, const std::string& traceparent) {
+result<std::string> bytes_of(const request& what, const address& to, const std::string& trace) {
   constexpr std::string_view line_ends{"\r\n\0", 3};
   bool sound = (what.method + what.target).find(' ') == std::string::npos;
   std::string text;
@@ -65,7 +66,11 @@ result<std::string> bytes_of(const request& what, const address& to, const std::
                                 [&](const auto& header) { return ::strcasecmp(header.first.c_str(), name) == 0; });
   };
   if (lacks("User-Agent")) add_line("User-Agent: " + user_agent());
-  if (!traceparent.empty() && lacks("traceparent")) add_line("traceparent: " + traceparent);
+  if (!trace.empty() && lacks("traceparent")) {
+    add_line(std::string("traceparent: ").append(traceparent_in(trace)));
+    if (const auto state = tracestate_in(trace); !state.empty() && lacks("tracestate"))
+      add_line(std::string("tracestate: ").append(state));
+  }
   if (!what.json.empty() && !what.media_type.empty()) add_line("Content-Type: " + what.media_type);
   if (!what.json.empty() || what.method.starts_with('P'))
     add_line("Content-Length: " + std::to_string(what.json.size()));
@@ -87,6 +92,13 @@ struct line {
   std::string asked;
   std::array<char, 16 * 1024> page;
 };
+
+bool is_certificate_alert(const error_code& problem) {
+  if (problem.category() != asio::error::get_ssl_category()) return false;
+  const int alert = ERR_GET_REASON(static_cast<unsigned long>(problem.value())) - SSL_AD_REASON_OFFSET;
+  return (alert >= SSL_AD_BAD_CERTIFICATE && alert <= SSL_AD_CERTIFICATE_UNKNOWN) || alert == SSL_AD_UNKNOWN_CA ||
+         alert == SSL_AD_CERTIFICATE_REQUIRED;
+}
 
 class asio_channel final : public channel, public std::enable_shared_from_this<asio_channel> {
   /// A handler for Asio that does nothing if the line has been dropped.
@@ -213,6 +225,9 @@ class asio_channel final : public channel, public std::enable_shared_from_this<a
   }
 
   void on_read(const error_code& why, std::size_t count) {
+    // In TLS 1.3, the server judges the client's certificate after the client has finished its handshake.
+    if (line_->reader.status() == 0 && is_certificate_alert(why))
+      return fail("tls_failed", name_of(to_) + " rejected the client certificate", why.message());
     if (why && why != asio::error::eof) return no_answer(why.message());
     auto& reader = line_->reader;
     const bool had_begun = reader.status() != 0;

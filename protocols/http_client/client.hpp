@@ -67,6 +67,8 @@ struct options {
   bool needs_body = true;      ///< if not, an answer whose body is too large or broken off is one without a body
   egress_proxy proxy = {};
   bool keeps_headers = false;
+  /// PEM files of a client certificate and its private key, read for each new connection; empty: none.
+  std::string certificate = {}, key = {};
 };
 
 /// One GET on a connection of its own; blocks. `target` is a path with its query,

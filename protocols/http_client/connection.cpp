@@ -14,7 +14,8 @@ struct connection::parts {
 };
 
 connection::connection(address to, options how) : parts_(std::make_unique<parts>()) {
-  parts_->to = make_channel(parts_->loop, std::move(to), how, std::make_shared<authorities>(how.authority));
+  parts_->to = make_channel(parts_->loop, std::move(to), how,
+                            std::make_shared<authorities>(how.authority, how.certificate, how.key));
 }
 connection::~connection() = default;
 connection::connection(connection&&) noexcept = default;

@@ -49,7 +49,7 @@ struct dispatcher::parts {
   const options how;
   const std::size_t under_way_max;
   const std::chrono::milliseconds idle_max;
-  const std::shared_ptr<authorities> trusted = std::make_shared<authorities>(how.authority);
+  const std::shared_ptr<authorities> trusted = std::make_shared<authorities>(how.authority, how.certificate, how.key);
   boost::asio::io_context loop{1};
   boost::asio::executor_work_guard<boost::asio::io_context::executor_type> busy{loop.get_executor()};
   std::set<std::shared_ptr<channel>> under_way;

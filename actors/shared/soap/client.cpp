@@ -13,6 +13,7 @@
 #include <utility>
 
 #include "actors/shared/processor/charge_back.hpp"
+#include "actors/shared/soap/addressing.hpp"
 #include "actors/shared/soap/contract.hpp"
 #include "actors/shared/soap/faults.hpp"
 
@@ -162,11 +163,14 @@ result<xml_element> client::invoke(const std::string& operation, std::string_vie
   const auto now = time_.now();
   if (now >= deadline)
     return failure(error_kind::unavailable, "provider_unreachable", "no time was left to send " + operation);
-  const auto token =
-      write_username_token({config_.username, std::move(password)}, config_.password_sent_as, uses_.draw_nonce(), now);
+  const auto nonce = uses_.draw_nonce();
+  const auto message_id = config_.sends_addressing ? message_id_from(nonce) : "";
+  auto headers = config_.sends_addressing ? write_request_addressing(operation, message_id, config_.url) : "";
+  headers += write_username_token({config_.username, std::move(password)}, config_.password_sent_as, nonce, now,
+                                  config_.sends_timestamp);
   http_client::request request{.method = "POST",
                                .target = {},
-                               .json = write_envelope(config_.soap, token, write_group(operation, fields)),
+                               .json = write_envelope(config_.soap, headers, write_group(operation, fields)),
                                .media_type = content_type_of(config_.soap),
                                .trace = trace};
   const auto action = '"' + action_of(operation) + '"';
@@ -176,7 +180,7 @@ result<xml_element> client::invoke(const std::string& operation, std::string_vie
     request.media_type += "; action=" + action;
 
   const auto received = uses_.send(std::move(request));
-  auto response = classify_response(received, operation, config_, now);
+  auto response = classify_response(received, operation, config_, now, message_id);
   update_problems(operation, received ? received->status : 0, response);
   return response;
 }

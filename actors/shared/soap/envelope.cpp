@@ -1,6 +1,7 @@
 #include "actors/shared/soap/envelope.hpp"
 
 #include <algorithm>
+#include <array>
 #include <bitvelocity/adapter/http.hpp>
 #include <bitvelocity/toolkit/strings.hpp>
 #include <cctype>
@@ -30,6 +31,13 @@ bool is_for_ultimate_receiver(version soap, const xml_element& header) {
   const auto role = header.attribute(uri, soap == version::soap_1_1 ? "actor" : "role").value_or("");
   if (soap == version::soap_1_1) return role.empty() || role == "http://schemas.xmlsoap.org/soap/actor/next";
   return role.empty() || role == uri + "/role/next" || role == uri + "/role/ultimateReceiver";
+}
+
+bool is_known_header(const xml_element& header) {
+  constexpr std::array<std::string_view, 7> addressing_blocks{"Action",    "FaultTo", "From", "MessageID",
+                                                              "RelatesTo", "ReplyTo", "To"};
+  return header.is(security_namespace, "Security") ||
+         (header.namespace_uri == addressing_namespace && std::ranges::count(addressing_blocks, header.name) > 0);
 }
 
 void append_codes(std::vector<std::string>& codes, std::string_view qualified_name) {
@@ -85,7 +93,7 @@ const xml_element* envelope::security() const {
 const xml_element* envelope::not_understood() const {
   for (const auto& header : headers) {
     const auto mandatory = header.attribute(namespace_of(soap), "mustUnderstand").value_or("0");
-    if (mandatory != "0" && mandatory != "false" && !header.is(security_namespace, "Security")) return &header;
+    if (mandatory != "0" && mandatory != "false" && !is_known_header(header)) return &header;
   }
   return nullptr;
 }
@@ -121,6 +129,7 @@ result<envelope> read_envelope(bytes_view document, std::string_view content_typ
 std::string write_envelope(version soap, std::string_view headers, std::string_view payload) {
   std::string document = R"(<?xml version="1.0" encoding="UTF-8"?><soap:Envelope xmlns:soap=")" + namespace_of(soap);
   document.append(R"(" xmlns:pay=")").append(payment_namespace);
+  document.append(R"(" xmlns:wsa=")").append(addressing_namespace);
   document.append(R"(" xmlns:wsse=")").append(security_namespace);
   document.append(R"(" xmlns:wsu=")").append(security_utility_namespace).append("\">");
   if (!headers.empty()) document.append("<soap:Header>").append(headers).append("</soap:Header>");

@@ -13,8 +13,9 @@ namespace bv::soap {
 
 enum class version : std::uint8_t { soap_1_1, soap_1_2 };
 
-/// Our envelopes bind these to the prefixes `pay`, `wsse` and `wsu`.
+/// Our envelopes bind these to the prefixes `pay`, `wsa`, `wsse` and `wsu`.
 inline constexpr std::string_view payment_namespace = "urn:bitvelocity:payment-gateway:1";
+inline constexpr std::string_view addressing_namespace = "http://www.w3.org/2005/08/addressing";
 inline constexpr std::string_view security_namespace =
     "http://docs.oasis-open.org/wss/2004/01/oasis-200401-wss-wssecurity-secext-1.0.xsd";
 inline constexpr std::string_view security_utility_namespace =
@@ -32,7 +33,8 @@ struct envelope {
 
   /// The first `wsse:Security` block, or null.
   [[nodiscard]] const xml_element* security() const;
-  /// The first other block with `mustUnderstand`, or null. If there is one, the message must not be processed.
+  /// The first block with `mustUnderstand` that is neither that nor one of WS-Addressing, or null. If there is one, the
+  /// message must not be processed.
   [[nodiscard]] const xml_element* not_understood() const;
   [[nodiscard]] bool is_fault() const;
 };
@@ -53,7 +55,7 @@ bool is_fault_code(std::string_view code);
 struct fault {
   enum class kind : std::uint8_t { version_mismatch, must_understand, sender, receiver };
   kind code = kind::sender;
-  std::string subcode;  ///< with the prefix `pay` or `wsse`, or empty. SOAP 1.1 sends it as the fault code
+  std::string subcode;  ///< with the prefix `pay`, `wsa` or `wsse`, or empty. SOAP 1.1 sends it as the fault code
   std::string reason;
   std::string headers = {}, detail = {};  ///< XML
 };

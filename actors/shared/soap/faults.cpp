@@ -6,6 +6,8 @@
 #include <optional>
 #include <utility>
 
+#include "actors/shared/soap/addressing.hpp"
+
 namespace bv::soap {
 namespace {
 
@@ -67,7 +69,7 @@ error fault_failure(const http_client::answer& response, const xml_element& faul
 error unknown_outcome(const std::string& cause) { return {error_kind::timeout, "provider_outcome_unknown", cause}; }
 
 result<xml_element> classify_response(const result<http_client::answer>& response, const std::string& operation,
-                                      const settings& config, timestamp now) {
+                                      const settings& config, timestamp now, std::string_view message_id) {
   if (!response) return failure(transport_failure(response.error()));
   const auto summary =
       "the SOAP gateway responded to " + operation + " with status " + std::to_string(response->status);
@@ -77,6 +79,8 @@ result<xml_element> classify_response(const result<http_client::answer>& respons
   if (!message) return failure(status_failure(*response, summary + ", and " + message.error().message, now));
   if (message->not_understood())
     return failure(status_failure(*response, summary + " and an unknown mandatory header block", now));
+  if (!message_id.empty() && answers_other_request(*message, message_id))
+    return failure(status_failure(*response, summary + " and the RelatesTo of another request", now));
   // Whatever the status is: some toolkits send faults with 200.
   if (message->is_fault()) return failure(fault_failure(*response, message->payload, summary, config, now));
   if (response->status == 200 && message->payload.is(payment_namespace, operation + "Response"))

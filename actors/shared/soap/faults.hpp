@@ -21,8 +21,9 @@ inline constexpr std::size_t response_size_bytes_max = std::size_t{256} * 1024;
 ///
 /// The statuses 401, 403, 429 and 502 to 504 take precedence over a fault's codes.
 /// Messages have fault codes but not fault strings, which may quote credentials or card data.
+/// `message_id` is the request's, if it has one.
 result<xml_element> classify_response(const result<http_client::answer>& response, const std::string& operation,
-                                      const settings& config, timestamp now);
+                                      const settings& config, timestamp now, std::string_view message_id = {});
 
 /// `provider_outcome_unknown`.
 error unknown_outcome(const std::string& cause);

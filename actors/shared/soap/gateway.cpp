@@ -5,6 +5,7 @@
 #include <bitvelocity/toolkit/encoding.hpp>
 #include <utility>
 
+#include "actors/shared/soap/addressing.hpp"
 #include "actors/shared/soap/contract.hpp"
 
 namespace bv::soap {
@@ -89,6 +90,11 @@ simulated_gateway::outcome simulated_gateway::handle(std::string_view content_ty
   const auto soap = message->soap;
   if (const auto* const header = message->not_understood())
     return {write_fault(soap, must_understand_fault(soap, *header))};
+  const auto addressed_fault = [&](fault problem) {
+    problem.headers += write_response_addressing(*message, true);
+    return write_fault(soap, problem);
+  };
+  if (const auto problem = check_request_addressing(*message)) return {addressed_fault(*problem)};
 
   gateway_settings config;
   std::uint64_t number = 0;
@@ -99,16 +105,17 @@ simulated_gateway::outcome simulated_gateway::handle(std::string_view content_ty
     number = state.requests;
     return verdict;
   });
-  if (rejection) return {write_fault(soap, *rejection)};
+  if (rejection) return {addressed_fault(*rejection)};
 
   const auto fields = is_injected(config.fail_percent, "/fail/", config.seed, number)
                           ? result<std::string>(temporarily_unavailable())
                           : execute(message->payload);
   if (is_injected(config.lose_percent, "/lose/", config.seed, number))
     return {{504, {}, {}}, config.lost_response_wait};
-  if (!fields) return {write_fault(soap, to_payment_fault(fields.error())), config.latency};
+  if (!fields) return {addressed_fault(to_payment_fault(fields.error())), config.latency};
   const auto payload = write_group(message->payload.name + "Response", *fields);
-  return {{200, content_type_of(soap), write_envelope(soap, {}, payload)}, config.latency};
+  const auto headers = write_response_addressing(*message, false);
+  return {{200, content_type_of(soap), write_envelope(soap, headers, payload)}, config.latency};
 }
 
 result<std::string> simulated_gateway::execute(const xml_element& request) {

@@ -1,5 +1,5 @@
 # A SOAP gateway as the payment provider, and a simulated gateway that a node can serve.
 adapter_sources += files(
-  'client.cpp', 'contract.cpp', 'envelope.cpp', 'faults.cpp', 'gateway.cpp', 'protocol.cpp', 'provider.cpp', 'settings.cpp',
-  'username_token.cpp',
+  'addressing.cpp', 'client.cpp', 'contract.cpp', 'envelope.cpp', 'faults.cpp', 'gateway.cpp', 'protocol.cpp',
+  'provider.cpp', 'settings.cpp', 'username_token.cpp',
 )

@@ -41,7 +41,9 @@ class gateway_adapter final : public card_provider::adapter {
                       .authority = config_.authority,
                       .needs_body = false,
                       .proxy = config.of<http_client::outbound_settings>().proxy,
-                      .keeps_headers = true},
+                      .keeps_headers = true,
+                      .certificate = config_.certificate,
+                      .key = config_.key},
                      std::size_t{config_.max_concurrency} + 1, gateway_idle_max),  // one is the probe's
         client_(config_,
                 {.send = [this](http_client::request request) { return send(std::move(request)); },

@@ -60,6 +60,10 @@ config::problems check_provider(const config::values& all) {
   if (!provider.enabled) return {};
   auto problems = check_credentials({provider.username, provider.password}, all);
   require_setting(problems, !provider.url.empty(), "enabled", "it needs the gateway's url");
+  require_setting(problems, provider.certificate.empty() || !provider.key.empty(), "certificate", "it needs a key");
+  require_setting(problems, provider.key.empty() || !provider.certificate.empty(), "key", "it needs a certificate");
+  require_setting(problems, provider.certificate.empty() || provider.url.starts_with("https://"), "certificate",
+                  "it needs a url with https");
   std::set<std::string> listed;
   for (const auto* const codes : {&provider.decline_faults, &provider.retry_faults, &provider.credential_faults})
     for (const auto& code : *codes)
@@ -76,11 +80,14 @@ config::problems check_simulated_gateway(const config::values& all) {
   return problems;
 }
 
-config::problems check_authority_file(const settings& provider) {
-  if (!provider.enabled || provider.authority.empty()) return {};
-  const auto session = http_client::authorities(provider.authority).session_with("example.com");
+config::problems check_gateway_tls_files(const settings& provider) {
+  if (!provider.enabled || (provider.authority.empty() && provider.certificate.empty())) return {};
+  const auto session =
+      http_client::authorities(provider.authority, provider.certificate, provider.key).session_with("example.com");
   if (session) return {};
-  return {{error_kind::invalid, "config_value", session.error().message, "authority"}};
+  const auto& file = session.error().context;
+  const char* const key = file.empty() ? "authority" : file == provider.certificate ? "certificate" : "key";
+  return {{error_kind::invalid, "config_value", session.error().message, key}};
 }
 
 }  // namespace
@@ -92,6 +99,8 @@ config::table table() {
           .key("enabled", config::boolean(), &settings::enabled)
           .key("url", config::text("https://HOST[:PORT][/PATH]", parse_gateway_url), &settings::url)
           .key("authority", config::file(), &settings::authority)
+          .key("certificate", config::file(), &settings::certificate)
+          .key("key", config::file(), &settings::key)
           .key("version",
                config::choice<version>(R"("1.1" or "1.2")", {{"1.1", version::soap_1_1}, {"1.2", version::soap_1_2}}),
                &settings::soap)
@@ -101,13 +110,15 @@ config::table table() {
                config::choice<password_type>(R"("digest" or "text")",
                                              {{"digest", password_type::digest}, {"text", password_type::text}}),
                &settings::password_sent_as)
+          .key("addressing", config::boolean(), &settings::sends_addressing)
+          .key("timestamp", config::boolean(), &settings::sends_timestamp)
           .key("shop", config::text("lowercase letters, digits and hyphens", parse_shop_name), &settings::shop)
           .key("timeout_ms", config::span<std::chrono::milliseconds>(100, 60'000), &settings::timeout)
           .key("max_concurrency", config::integer(1, 256), &settings::max_concurrency)
           .key("decline_faults", fault_codes, &settings::decline_faults)
           .key("retry_faults", fault_codes, &settings::retry_faults)
           .key("credential_faults", fault_codes, &settings::credential_faults)
-          .files(check_authority_file);
+          .files(check_gateway_tls_files);
   made.check = check_provider;
   return made;
 }

@@ -15,11 +15,14 @@ namespace bv::soap {
 struct settings {
   bool enabled = false;
   std::string url = {};
-  std::string authority = {};  ///< PEM file of the CAs to trust; empty: the system's
+  std::string authority = {};              ///< PEM file of the CAs to trust; empty: the system's
+  std::string certificate = {}, key = {};  ///< PEM files for TLS client authentication; empty: none
   version soap = version::soap_1_1;
   std::string username = {};
   std::string password = {};  ///< its location: access/config/secrets.hpp
   password_type password_sent_as = password_type::digest;
+  bool sends_addressing = false;
+  bool sends_timestamp = false;
   std::string shop = "shop";  ///< distinguishes installations that share a gateway account
   std::chrono::milliseconds timeout{10'000};
   std::uint32_t max_concurrency = 16;

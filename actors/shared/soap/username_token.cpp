@@ -15,6 +15,7 @@ constexpr std::string_view digest_password_uri =
     "http://docs.oasis-open.org/wss/2004/01/oasis-200401-wss-username-token-profile-1.0#PasswordDigest";
 constexpr std::string_view base64_nonce_uri =
     "http://docs.oasis-open.org/wss/2004/01/oasis-200401-wss-soap-message-security-1.0#Base64Binary";
+constexpr std::chrono::minutes timestamp_lifetime{5};
 
 /// The codes are those of SOAP Message Security 1.1, section 12.
 fault security_fault(const char* code, std::string reason) {
@@ -51,12 +52,17 @@ std::string password_digest(bytes_view nonce, std::string_view created, std::str
   return to_base64(digest);
 }
 
-std::string write_username_token(const credentials& user, password_type type, bytes_view nonce, timestamp now) {
+std::string write_username_token(const credentials& user, password_type type, bytes_view nonce, timestamp now,
+                                 bool with_timestamp) {
   // Receivers need not accept a resolution finer than milliseconds.
-  const auto created = to_rfc3339(timestamp{} + std::chrono::floor<std::chrono::milliseconds>(now - timestamp{}));
+  const auto created_at = timestamp{} + std::chrono::floor<std::chrono::milliseconds>(now - timestamp{});
+  const auto created = to_rfc3339(created_at);
   const bool is_digest = type == password_type::digest;
-  auto block =
-      R"(<wsse:Security soap:mustUnderstand="1"><wsse:UsernameToken>)" + text_element("wsse:Username", user.username);
+  std::string block = R"(<wsse:Security soap:mustUnderstand="1">)";
+  if (with_timestamp)
+    block += R"(<wsu:Timestamp wsu:Id="timestamp">)" + text_element("wsu:Created", created) +
+             text_element("wsu:Expires", to_rfc3339(created_at + timestamp_lifetime)) + "</wsu:Timestamp>";
+  block += "<wsse:UsernameToken>" + text_element("wsse:Username", user.username);
   block.append(R"(<wsse:Password Type=")").append(is_digest ? digest_password_uri : text_password_uri).append("\">");
   block.append(is_digest ? password_digest(nonce, created, user.password) : escape_xml(user.password));
   block.append(R"(</wsse:Password><wsse:Nonce EncodingType=")").append(base64_nonce_uri).append("\">");

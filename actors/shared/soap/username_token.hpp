@@ -26,7 +26,9 @@ struct credentials {
 std::string password_digest(bytes_view nonce, std::string_view created, std::string_view password);
 
 /// The `wsse:Security` header block. Each request needs a new `nonce`, also one that repeats an operation.
-std::string write_username_token(const credentials& user, password_type type, bytes_view nonce, timestamp now);
+/// `with_timestamp` adds a `wsu:Timestamp` (SOAP Message Security 1.1, section 10).
+std::string write_username_token(const credentials& user, password_type type, bytes_view nonce, timestamp now,
+                                 bool with_timestamp = false);
 
 /// Authenticates tokens, and rejects those that are stale or replayed. One thread at a time.
 class token_verifier {

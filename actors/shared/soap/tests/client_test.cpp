@@ -187,7 +187,7 @@ TEST_CASE("soap client: a refund that keeps failing is a problem although checko
   }
 }
 
-TEST_CASE("soap client: tenants and purposes have separate payments, and a statement pages through a tenant's orders") {
+TEST_CASE("soap client: tenants and purposes have separate payments, and separate statements with pages") {
   using processor::operation;
   soap_shop world;
   for (int number = 0; number < 101; ++number)
@@ -207,6 +207,14 @@ TEST_CASE("soap client: tenants and purposes have separate payments, and a state
   CHECK(first.entries.at(0).held == 1);
   CHECK(second.entries.size() == 1);
   CHECK(second.next.empty());
+
+  query.cursor.clear();
+  query.purpose = processor::purpose::top_up;
+  processor::statement top_ups;
+  REQUIRE(decode(world.perform(query).value(), top_ups).has_value());
+  REQUIRE(top_ups.entries.size() == 1);
+  CHECK(top_ups.entries.at(0).payment_id == "<&0");
+  CHECK(top_ups.entries.at(0).held == 2000);
 }
 
 TEST_CASE("soap client: a hosted payment, a chargeback and another provider's refund move no money") {

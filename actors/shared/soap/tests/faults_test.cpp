@@ -79,5 +79,19 @@ TEST_CASE("soap faults: a body that could not be read is an unknown outcome, wit
         "than 9 bytes");
 }
 
+TEST_CASE("soap faults: mandatory WS-Addressing blocks are understood, and RelatesTo must name the request") {
+  const auto meaning = [](const std::string& headers, std::string_view message_id) {
+    const auto response = soap_response(200, "<pay:CaptureResponse/>", headers);
+    const auto outcome = classify_response(response, "Capture", {}, {}, message_id);
+    return outcome ? "result" : outcome.error().code;
+  };
+  CHECK(meaning("<wsa:Action soap:mustUnderstand='1'>urn:a</wsa:Action>", "") == "result");
+  CHECK(meaning("<wsa:RelatesTo soap:mustUnderstand='1'> urn:1 </wsa:RelatesTo>", "urn:1") == "result");
+  CHECK(meaning("<wsa:RelatesTo RelationshipType='urn:other'>urn:2</wsa:RelatesTo>", "urn:1") == "result");
+  CHECK(meaning("<wsa:RelatesTo>urn:2</wsa:RelatesTo>", "urn:1") == "provider_outcome_unknown");
+  CHECK(meaning("<wsa:Unknown soap:mustUnderstand='1'/>", "urn:1") == "provider_outcome_unknown");
+  CHECK(meaning("<pay:Action soap:mustUnderstand='1'/>", "urn:1") == "provider_outcome_unknown");
+}
+
 }  // namespace
 }  // namespace bv::soap

@@ -1,8 +1,10 @@
+// covers: actors/shared/soap/addressing.cpp
 // covers: actors/shared/soap/contract.cpp actors/shared/soap/envelope.cpp actors/shared/soap/username_token.cpp
 #include "actors/shared/soap/gateway.hpp"
 
 #include <doctest/doctest.h>
 
+#include "actors/shared/soap/addressing.hpp"
 #include "actors/shared/soap/contract.hpp"
 #include "base/text/base64.hpp"
 #include "base/text/split.hpp"
@@ -152,6 +154,21 @@ TEST_CASE_FIXTURE(gateway_fixture,
   CHECK(pay("Authorize", "5") == "504");
   CHECK(last.delay.count() == duration(30s).count());
   CHECK(gateway.totals().held == 5);
+}
+
+TEST_CASE_FIXTURE(gateway_fixture,
+                  "soap gateway: an addressed request gets a related response, also if it is a fault") {
+  const auto is_related = [&] { return last.response.body.find("<wsa:RelatesTo>urn:1<") != std::string::npos; };
+  const auto addressing = write_request_addressing("Ping", "urn:1", "https://gateway.example/?a&b");
+  CHECK(ping(addressing + token()) == "200 PingResponse");
+  CHECK(is_related());
+  CHECK(ping(addressing + token({"shop", "wrong"})) == "500 FailedAuthentication");
+  CHECK(is_related());
+  CHECK(ping(write_request_addressing("Refund", "urn:1", "urn:to") + token()) == "500 ActionNotSupported");
+  CHECK(ping("<wsa:ReplyTo><wsa:Address>urn:other</wsa:Address></wsa:ReplyTo>" + token()) ==
+        "500 InvalidAddressingHeader");
+  CHECK(ping(token()) == "200 PingResponse");
+  CHECK(last.response.body.find("<wsa:") == std::string::npos);
 }
 
 }  // namespace

@@ -6,3 +6,5 @@ foreach cases, suite : {'quick_test': 'e2e', 'slow_test': 'brokers'}
   test('soap simulated ' + cases, debian_python, env: e2e_environment, depends: bv, suite: [suite, 'app/shop'], timeout: 300,
     args: [files('simulated_gateway_test.py'), cases])
 endforeach
+test('soap strict gateway', python, env: e2e_environment, depends: bv, suite: ['e2e', 'app/shop'], timeout: 300,
+  args: files('strict_gateway_test.py'))

@@ -10,6 +10,7 @@ from xml.sax.saxutils import escape
 import requests
 import zeep
 from soap_shop import GATEWAY_PATH, PASSWORD, PRICE, ROOT, WITHIN_S, SoapShopTest, binary
+from zeep.wsa import WsAddressingPlugin
 from zeep.wsse.username import UsernameToken
 
 EXAMPLE = ROOT / "deploy/examples/soap.toml"
@@ -30,11 +31,12 @@ class SimulatedGatewayTest(SoapShopTest):
         added = [f"{key} = {value}" for key, value in replacements.items()]  # [soap.gateway] is the last table
         self.config.write_text("\n".join(kept + added).replace("127.0.0.1:8080", self.address))
 
-    def service(self, port: str, token: UsernameToken) -> zeep.proxy.ServiceProxy:
+    def service(self, port: str, token: UsernameToken, *plugins: zeep.Plugin) -> zeep.proxy.ServiceProxy:
         session = self.enterContext(requests.Session())
         session.trust_env = False
         transport = zeep.Transport(session=session, operation_timeout=WITHIN_S)
-        return zeep.Client(f"http://{self.address}{GATEWAY_PATH}?wsdl", wsse=token, transport=transport).bind("PaymentGateway", port)
+        client = zeep.Client(f"http://{self.address}{GATEWAY_PATH}?wsdl", wsse=token, transport=transport, plugins=list(plugins))
+        return client.bind("PaymentGateway", port)
 
 
 class quick_test(SimulatedGatewayTest):
@@ -58,6 +60,11 @@ class quick_test(SimulatedGatewayTest):
                 self.assertEqual(zeep.helpers.serialize_object(gateway.Statement(port).Payment, dict),
                                  [{"Reference": paid, "Currency": "EUR", "HeldMinor": 0, "CapturedMinor": 900, "RefundedMinor": 200}])
 
+                history = zeep.plugins.HistoryPlugin()
+                self.service(port, UsernameToken("shop", PASSWORD), WsAddressingPlugin(), history).Ping()
+                self.assertEqual(history.last_received["envelope"].find(".//{*}RelatesTo").text,
+                                 history.last_sent["envelope"].find(".//{*}MessageID").text)
+
                 with self.assertRaisesRegex(zeep.exceptions.Fault, "password is wrong"):
                     self.service(port, UsernameToken("shop", "wrong", use_digest=use_digest)).Ping()
                 replaying = self.service(port, UsernameToken("shop", PASSWORD, use_digest=True, nonce=port))
@@ -73,6 +80,9 @@ class quick_test(SimulatedGatewayTest):
                 ({"BV_SOAP_URL": "http://gateway.example/pay"}, "must use https"),
                 ({"BV_SOAP_PASSWORD": "plain"}, "the secret's location"),
                 ({"BV_SOAP_AUTHORITY": "missing.pem"}, "missing.pem"),
+                ({"BV_SOAP_CERTIFICATE": "shop.pem"}, "it needs a key"),
+                ({"BV_SOAP_CERTIFICATE": "shop.pem", "BV_SOAP_KEY": "shop.key"}, "it needs a url with https"),
+                ({"BV_SOAP_CERTIFICATE": "shop.pem", "BV_SOAP_KEY": "shop.key", "BV_SOAP_URL": "https://127.0.0.1"}, "shop.pem"),
                 ({"BV_SOAP_RETRY_FAULTS": "soap:Server"}, 'write "Declined"'),
                 ({"BV_SOAP_RETRY_FAULTS": "Declined"}, "Declined is listed twice"),
                 ({"BV_SOAP_GATEWAY_USERNAME": ""}, "[soap.gateway] enabled: it needs a username")):

@@ -2,8 +2,10 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <filesystem>
 #include <fstream>
 #include <map>
+#include <set>
 #include <system_error>
 
 #include "base/schema/validation.hpp"
@@ -33,6 +35,15 @@ stored_backup complete_backup(const std::string& name, const storage::backup_man
   return backup;
 }
 
+stored_backup unavailable_backup(const std::string& name, const error& problem) {
+  auto time_text = name.substr(0, name.find('-'));
+  time_text.insert(13, ":").insert(11, ":").insert(6, "-").insert(4, "-");  // 20261121T080000 becomes RFC 3339
+  return {.name = name,
+          .state = backup_state::unavailable,
+          .time = parse_rfc3339(time_text).value_or(timestamp{}),
+          .problem = problem};
+}
+
 tl::unexpected<error> damaged_backup_file(const char* reason, const std::string& file) {
   return failure(error_kind::internal, "backup_damaged", std::string("a file of the backup ") + reason, file);
 }
@@ -43,12 +54,54 @@ tl::unexpected<error> download_write_failure(const std::string& path) {
                  "cannot write the download: " + std::generic_category().message(number), path);
 }
 
+/// Creates the folders, and deletes all but the regular files that the manifest lists. A stray write-ahead log of another
+/// backup would otherwise be opened with this one.
+result<void> prepare_download_folder(const std::string& folder, const std::vector<storage::backup_file>& files) {
+  namespace fs = std::filesystem;
+  std::set<fs::path> wanted;
+  for (const auto& file : files) wanted.insert(fs::path(folder) / file.name);
+  const auto log = fs::path(folder) / "log";
+  for (const auto& directory : {fs::path(folder), log}) {
+    std::error_code code;
+    if (!fs::exists(directory, code)) BV_TRY(storage::make_folder(directory.string()));
+    for (fs::directory_iterator entry(directory, code), end; !code && entry != end; entry.increment(code)) {
+      const auto& path = entry->path();
+      const auto status = entry->symlink_status(code);
+      const bool is_kept =
+          path == log ? fs::is_directory(status) : fs::is_regular_file(status) && wanted.contains(path);
+      if (!is_kept) fs::remove_all(path, code);
+      if (code) break;
+    }
+    if (code)
+      return failure(error_kind::unavailable, "disk_failed", "cannot clear an earlier download: " + code.message(),
+                     directory.string());
+  }
+  return {};
+}
+
+/// Adds the first `size_bytes` of a file to the digest.
+result<void> digest_prefix(const std::string& path, std::uint64_t size_bytes, storage::digest_stream& digest,
+                           storage::pace& pace) {
+  constexpr std::uint64_t piece_size_bytes = std::uint64_t{1} << 20;
+  std::ifstream input(path, std::ios::binary);
+  bytes piece;
+  for (std::uint64_t offset = 0; offset < size_bytes; offset += piece.size()) {
+    piece.resize(std::min(piece_size_bytes, size_bytes - offset));
+    if (!input.read(piece.data(), static_cast<std::streamsize>(piece.size())))
+      return failure(error_kind::unavailable, "disk_failed", "cannot read an earlier download", path);
+    digest.add(piece);
+    BV_TRY(pace.take(piece.size()));
+  }
+  return {};
+}
+
 /// Reads a file piece by piece, and returns the last piece only if the whole file matches its checksum.
 class checked_file_reader {
  public:
   checked_file_reader(const std::string& path, const storage::backup_file& file, storage::pace& pace)
       : input_(path, std::ios::binary), file_(file), pace_(pace), remaining_bytes_(file.size) {}
 
+  [[nodiscard]] std::uint64_t size_bytes() const { return file_.size; }
   [[nodiscard]] bool is_at_end() const { return remaining_bytes_ == 0; }
 
   result<bytes> next(std::uint64_t size_bytes_max) {
@@ -79,7 +132,7 @@ result<void> upload_in_parts(bucket& target, const multipart_upload& upload, che
     BV_ASSIGN(auto etag, target.put_part(upload, etags.size() + 1, part));
     etags.push_back(std::move(etag));
   }
-  return target.complete_upload(upload, etags);
+  return target.complete_upload(upload, etags, reader.size_bytes());
 }
 
 }  // namespace
@@ -114,6 +167,7 @@ result<std::vector<std::string>> archive::names() {
 result<stored_backup> archive::read_summary(const std::string& name) {
   const auto text = bucket_.get(key_of(name, storage::manifest_name));
   if (!text && text.error().kind == error_kind::not_found) return stored_backup{name, backup_state::incomplete};
+  if (!text && text.error().code.starts_with("s3_")) return unavailable_backup(name, text.error());
   if (!text) return failure(text.error());
   const auto manifest = storage::parse_manifest(*text);
   return manifest ? complete_backup(name, *manifest) : stored_backup{name, backup_state::unreadable};
@@ -125,12 +179,13 @@ result<std::vector<stored_backup>> archive::list() {
   for (const auto& name : all_names) {
     BV_ASSIGN(auto backup, read_summary(name));
     if (backup.state != backup_state::complete) {
+      // This fails too if the whole storage is unavailable, and not only this backup.
       BV_ASSIGN(const auto objects, bucket_.list_objects(key_of(name, "")));
       // Servers that store objects in directories still list a directory whose objects were deleted.
       if (objects.empty()) continue;
       for (const auto& object : objects) {
         backup.size_bytes += object.size_bytes;
-        backup.time = std::max(backup.time, object.modified_at);
+        if (!backup.problem) backup.time = std::max(backup.time, object.modified_at);
       }
     }
     backups.push_back(std::move(backup));
@@ -140,10 +195,12 @@ result<std::vector<stored_backup>> archive::list() {
 
 result<std::optional<stored_backup>> archive::newest(timestamp now, std::uint64_t epoch_min) {
   BV_ASSIGN(const auto all_names, names());
+  bool is_before_epoch = false;  // the epoch of an unavailable backup is taken to be that of the next readable one
   for (auto name = all_names.rbegin(); name != all_names.rend(); ++name) {
     BV_ASSIGN(auto backup, read_summary(*name));
     if (backup.state == backup_state::incomplete) continue;
-    if (backup.state == backup_state::complete && backup.epoch < epoch_min) continue;
+    if (backup.state == backup_state::complete) is_before_epoch = backup.epoch < epoch_min;
+    if (is_before_epoch && backup.state != backup_state::unreadable) continue;
     if (*name > backup_name(now + clock_skew_max, ""))
       return failure(error_kind::conflict, "backup_in_future",
                      "the newest backup is dated in the future; this machine's clock or the uploader's was wrong",
@@ -155,16 +212,19 @@ result<std::optional<stored_backup>> archive::newest(timestamp now, std::uint64_
 
 result<void> archive::upload_file(const std::string& path, const std::string& key, const storage::backup_file& file,
                                   storage::pace& pace) {
-  checked_file_reader reader(path, file, pace);
   if (file.size <= part_size_bytes_) {
-    BV_ASSIGN(const auto content, reader.next(part_size_bytes_));
+    BV_ASSIGN(const auto content, checked_file_reader(path, file, pace).next(part_size_bytes_));
     return bucket_.put(key, content);
   }
-  BV_ASSIGN(const auto multipart, bucket_.start_upload(key));
-  auto outcome =
-      upload_in_parts(bucket_, multipart, reader, std::max(part_size_bytes_, file.size / upload_parts_max + 1));
-  if (!outcome) static_cast<void>(bucket_.abort_upload(multipart));  // if this fails too, prune() aborts it
-  return outcome;
+  for (unsigned uploads = 1;; ++uploads) {
+    checked_file_reader reader(path, file, pace);
+    BV_ASSIGN(const auto multipart, bucket_.start_upload(key));
+    auto outcome =
+        upload_in_parts(bucket_, multipart, reader, std::max(part_size_bytes_, file.size / upload_parts_max + 1));
+    if (outcome) return outcome;
+    static_cast<void>(bucket_.abort_upload(multipart));  // if this fails too, prune() aborts it
+    if (outcome.error().code != "s3_object_missing" || uploads == file_uploads_max) return outcome;
+  }
 }
 
 result<void> archive::upload_files(const std::string& folder, const std::string& name,
@@ -203,20 +263,37 @@ result<stored_backup> archive::upload(const std::string& folder, const std::stri
   return complete_backup(name, manifest);
 }
 
-result<void> archive::download_file(const std::string& key, const std::string& path, std::uint64_t size_bytes,
-                                    storage::pace& pace) {
-  std::ofstream output(path, std::ios::binary);
+result<bool> archive::download_from(std::uint64_t offset, const std::string& key, const std::string& path,
+                                    const storage::backup_file& file, storage::pace& pace) {
+  storage::digest_stream digest;
+  BV_TRY(digest_prefix(path, offset, digest, pace));
+  std::ofstream output(path, std::ios::binary | (offset == 0 ? std::ios::trunc : std::ios::app));
   if (!output) return download_write_failure(path);
-  for (std::uint64_t offset = 0; offset < size_bytes; offset += part_size_bytes_) {
-    const auto piece_size = std::min(part_size_bytes_, size_bytes - offset);
-    BV_TRY(pace.take(piece_size));
+  for (; offset < file.size; offset += part_size_bytes_) {
+    const auto piece_size = std::min(part_size_bytes_, file.size - offset);
     const auto piece = bucket_.get_range(key, offset, piece_size);
     if (!piece && piece.error().kind == error_kind::not_found) return damaged_backup_file("is missing", key);
     if (!piece) return failure(piece.error());
     if (piece->size() != piece_size) return damaged_backup_file("is truncated", key);
     if (!output.write(piece->data(), static_cast<std::streamsize>(piece_size)).flush())
       return download_write_failure(path);
+    digest.add(*piece);
+    BV_TRY(pace.take(piece_size));
   }
+  return digest.value() == file.digest;
+}
+
+result<void> archive::download_file(const std::string& key, const std::string& path, const storage::backup_file& file,
+                                    storage::pace& pace) {
+  std::error_code missing;
+  const std::uint64_t kept_bytes = std::filesystem::file_size(path, missing);
+  if (!missing && kept_bytes > 0 && kept_bytes <= file.size) {
+    // The kept bytes can be damaged by a crash, or be those of another backup.
+    BV_ASSIGN(const bool is_intact, download_from(kept_bytes, key, path, file, pace));
+    if (is_intact) return {};
+  }
+  BV_ASSIGN(const bool is_intact, download_from(0, key, path, file, pace));
+  if (!is_intact) return damaged_backup_file("does not match its checksum", key);
   return {};
 }
 
@@ -230,12 +307,11 @@ result<void> archive::download(const std::string& name, const std::string& folde
   // The parser rejects file names that lead out of the directory.
   BV_ASSIGN(const auto manifest, storage::parse_manifest(*text));
   const auto directory = folder + "/";
-  BV_TRY(storage::make_folder(folder));
-  BV_TRY(storage::make_folder(directory + "log"));
+  const auto files = files_in(manifest);
+  BV_TRY(prepare_download_folder(folder, files));
   storage::pace pace(task);
   pace.begin("download", storage::size_of(manifest));
-  for (const auto& file : files_in(manifest))
-    BV_TRY(download_file(key_of(name, file.name), directory + file.name, file.size, pace));
+  for (const auto& file : files) BV_TRY(download_file(key_of(name, file.name), directory + file.name, file, pace));
   pace.end();
   return storage::write_file(directory + storage::manifest_name, *text, nullptr);
 }
@@ -247,11 +323,18 @@ result<void> archive::remove(const std::string& name) {
   return {};
 }
 
-result<std::vector<std::string>> archive::prune(const retention_policy& policy, timestamp now) {
-  if (policy.keep == 0) return std::vector<std::string>();
+result<void> archive::prune(const retention_policy& policy, timestamp now, const prune_listener& listener) {
+  if (policy.keep == 0) return {};
   BV_ASSIGN(const auto backups, list());
-  auto expired = expired_backups(backups, policy, now);
-  for (const auto& name : expired) BV_TRY(remove(name));
+  for (const auto& backup : backups)
+    if (backup.state == backup_state::unavailable && listener.on_unavailable) listener.on_unavailable(backup);
+  result<void> outcome;
+  for (const auto& name : expired_backups(backups, policy, now)) {
+    auto removed = remove(name);
+    if (removed && listener.on_deleted) listener.on_deleted(name);
+    if (!removed && removed.error().code != "s3_denied") return removed;
+    if (outcome) outcome = std::move(removed);
+  }
 
   BV_ASSIGN(const auto uploads, bucket_.list_uploads(prefix_));
   for (const auto& multipart : uploads) {
@@ -262,7 +345,7 @@ result<std::vector<std::string>> archive::prune(const retention_policy& policy, 
         now - multipart.started_at > upload_abandoned_after)
       BV_TRY(bucket_.abort_upload(multipart));
   }
-  return expired;
+  return outcome;
 }
 
 }  // namespace bv::s3

@@ -21,12 +21,19 @@ namespace bv::s3 {
 
 /// The limit of S3. A file that would need more parts gets larger ones.
 inline constexpr std::uint64_t upload_parts_max = 10'000;
+/// How often a file is uploaded if the storage loses its multipart upload.
+inline constexpr unsigned file_uploads_max = 3;
 /// Amazon S3 rejects the requests of a clock that is 15 minutes off, but not every storage does.
 inline constexpr duration clock_skew_max = std::chrono::hours{1};
 
 /// `20261121T080000.250Z-1a2b3c4d`. Names sort by time, and the eight hex digits of `suffix` keep them unique.
 std::string backup_name(timestamp time, std::string_view suffix);
 bool is_backup_name(std::string_view name);
+
+struct prune_listener {
+  std::function<void(const std::string& name)> on_deleted = {};
+  std::function<void(const stored_backup&)> on_unavailable = {};
+};
 
 /// The backups under a prefix of a bucket. Each is the files of a backup directory under `PREFIX/NAME/`. Its manifest is
 /// written last and deleted first, so a backup that has one is complete. Objects with other names are never touched.
@@ -39,7 +46,7 @@ class archive {
 
   /// Oldest first.
   result<std::vector<stored_backup>> list();
-  /// The newest backup that has a manifest, readable or not, apart from those of epochs before `epoch_min`.
+  /// The newest backup that is not incomplete, apart from those of epochs before `epoch_min`.
   /// More errors: `backup_in_future`, because such a backup would hide those that are made later.
   result<std::optional<stored_backup>> newest(timestamp now, std::uint64_t epoch_min = 0);
 
@@ -48,12 +55,14 @@ class archive {
   /// More errors: `backup_damaged`, `disk_failed`.
   result<stored_backup> upload(const std::string& folder, const std::string& name, const storage::backup_task& task,
                                const std::function<result<void>()>& before_manifest = {});
-  /// Creates `folder`. It checks only the sizes; storage::verify_backup() checks the rest.
+  /// Fills `folder`, which it creates if necessary, and checks each file's checksum. It resumes the files that an earlier
+  /// download left there, replaces those that then fail their checksum, and deletes everything else in the folder.
   /// More errors: `not_a_backup`, `backup_damaged`, `backup_format_unknown`, `disk_failed`, `disk_full`.
   result<void> download(const std::string& name, const std::string& folder, const storage::backup_task& task);
 
-  /// Deletes expired backups and abandoned multipart uploads. Returns the names of those backups.
-  result<std::vector<std::string>> prune(const retention_policy& policy, timestamp now);
+  /// Deletes expired backups and abandoned multipart uploads. A backup whose deletion is denied fails it, but only after
+  /// the others are deleted.
+  result<void> prune(const retention_policy& policy, timestamp now, const prune_listener& listener = {});
 
  private:
   [[nodiscard]] std::string key_of(const std::string& name, const std::string& file) const;
@@ -64,7 +73,10 @@ class archive {
                             const storage::backup_manifest& manifest, const storage::backup_task& task);
   result<void> upload_file(const std::string& path, const std::string& key, const storage::backup_file& file,
                            storage::pace& pace);
-  result<void> download_file(const std::string& key, const std::string& path, std::uint64_t size_bytes,
+  /// Whether the file then matches its checksum. Its first `offset` bytes are on the disk already.
+  result<bool> download_from(std::uint64_t offset, const std::string& key, const std::string& path,
+                             const storage::backup_file& file, storage::pace& pace);
+  result<void> download_file(const std::string& key, const std::string& path, const storage::backup_file& file,
                              storage::pace& pace);
   result<void> remove(const std::string& name);
 

@@ -8,9 +8,8 @@
 #include <condition_variable>
 #include <mutex>
 #include <optional>
-
 #include <random>
-#include "base/backoff.hpp"
+
 #include "base/config/texts.hpp"
 #include "base/text/base64.hpp"
 #include "protocols/xml/xml.hpp"
@@ -20,16 +19,22 @@ namespace {
 
 constexpr std::size_t s3_document_size_bytes_max = std::size_t{1} << 20;
 constexpr std::size_t s3_error_text_size_bytes_max = 400;
-constexpr unsigned status_range_not_satisfiable = 416;
+constexpr unsigned status_range_not_satisfiable = 416, status_not_implemented = 501;
+constexpr std::array<std::string_view, 6> temporary_s3_codes{"BadDigest",      "InternalError",      "OperationAborted",
+                                                             "RequestTimeout", "ServiceUnavailable", "SlowDown"};
 
 tl::unexpected<error> invalid_s3_response(const std::string& reason) {
   return failure(error_kind::unavailable, "s3_failed", "the storage sent an invalid response: " + reason);
 }
 
-result<soap::xml_element> parse_s3_document(std::string_view body, std::string_view root) {
+result<soap::xml_element> parse_s3_xml(std::string_view body) {
   // A server may send white space to keep the connection open while it joins the parts of an upload.
-  body.remove_prefix(std::min(body.size(), body.find_first_not_of(" \r\n")));
-  auto document = soap::parse_xml(body, {}, s3_document_size_bytes_max);
+  body.remove_prefix(std::min(body.size(), body.find_first_not_of(" \t\r\n")));
+  return soap::parse_xml(body, {}, s3_document_size_bytes_max);
+}
+
+result<soap::xml_element> parse_s3_document(std::string_view body, std::string_view root) {
+  auto document = parse_s3_xml(body);
   if (!document) return invalid_s3_response(document.error().message);
   if (document->name != root) return invalid_s3_response("it is not a " + std::string(root));
   return document;
@@ -38,10 +43,11 @@ result<soap::xml_element> parse_s3_document(std::string_view body, std::string_v
 struct s3_rejection {
   unsigned status = 0;
   std::string code = {}, message = {};
+  bool is_truncated = false;
 
   [[nodiscard]] bool is_temporary() const {
-    return status >= 500 || status == 429 || status == 408 || code == "RequestTimeout" || code == "InternalError" ||
-           code == "SlowDown" || code == "BadDigest";
+    return is_truncated || (status >= 500 && status != status_not_implemented) || status == 429 || status == 408 ||
+           std::ranges::count(temporary_s3_codes, code) > 0;
   }
 
   [[nodiscard]] error to_error(const std::string& request) const {
@@ -60,11 +66,13 @@ struct s3_rejection {
 std::optional<s3_rejection> rejection_in(const http_client::answer& response, const std::string& method) {
   const bool is_accepted = response.status / 100 == 2 || response.status == status_range_not_satisfiable;
   if (is_accepted && method != "POST") return std::nullopt;
-  if (const auto document = parse_s3_document(response.body, "Error"))
+  const auto document = parse_s3_xml(response.body);
+  if (document && document->name == "Error")
     return s3_rejection{response.status, std::string(document->value_of("Code")),
                         std::string(document->value_of("Message"))};
-  if (is_accepted) return std::nullopt;
-  return s3_rejection{response.status};
+  if (!is_accepted) return s3_rejection{response.status};
+  if (document) return std::nullopt;
+  return s3_rejection{.status = response.status, .message = "the body ends before the result", .is_truncated = true};
 }
 
 /// A bucket with Object Lock requires Content-MD5. OpenSSL has no MD5 in FIPS mode.
@@ -91,31 +99,55 @@ result<void> unless_missing(const result<http_client::answer>& response) {
   return failure(response.error());
 }
 
-void wait_before_retry(duration delay, const std::stop_token& stop) {
+}  // namespace
+
+std::string retry_text(const error& cause, duration delay) {
+  return "retrying in " + std::to_string(std::chrono::ceil<std::chrono::seconds>(delay).count()) +
+         " s: " + describe(cause);
+}
+
+void wait_unless_stopped(duration delay, const std::stop_token& stop) {
   std::mutex mutex;
   std::unique_lock lock(mutex);
   std::condition_variable_any().wait_for(lock, stop, delay, [] { return false; });
 }
 
-}  // namespace
+bucket::attempt bucket::send_once(const unsigned_request& request, const std::string& description) {
+  const auto keys = options_.read_credentials();
+  // Credentials that were readable earlier may be in rotation, or in a Vault that is restarting.
+  if (!keys) return {failure(keys.error()), availability_ == availability::responding};
+  auto response = options_.send(sign(request, options_.host, options_.region, *keys, options_.now()));
+  if (!response) return {failure(error_kind::unavailable, "s3_failed", response.error().message, description), true};
+  const auto rejection = rejection_in(*response, request.method);
+  const bool is_temporary = rejection && rejection->is_temporary();
+  if (!is_temporary || availability_ == availability::unknown) availability_ = availability::responding;
+  if (!rejection) return {std::move(response)};
+  const auto pause = response->pause_wanted(options_.now()).value_or(std::chrono::seconds{0});
+  return {failure(rejection->to_error(description)), is_temporary,
+          std::min(pause, std::chrono::ceil<std::chrono::seconds>(request_retry_delays.longest))};
+}
 
 result<http_client::answer> bucket::call(unsigned_request request) {
   const bool is_for_bucket = request.path.empty();
   request.path = options_.path + (is_for_bucket && !options_.path.empty() ? "" : "/") + request.path;
   const auto description = request.method + " " + request.path;
-  const backoff delays{options_.first_retry_delay, duration::max()};
-  for (unsigned attempt = 1; !options_.stop.stop_requested(); ++attempt) {
-    BV_ASSIGN(const auto keys, options_.read_credentials());
-    auto response = options_.send(sign(request, options_.host, options_.region, keys, options_.now()));
-    if (response) {
-      const auto rejection = rejection_in(*response, request.method);
-      if (!rejection) return response;
-      if (!rejection->is_temporary() || attempt == request_attempts_max)
-        return failure(rejection->to_error(description));
-    } else if (attempt == request_attempts_max && !options_.stop.stop_requested()) {
-      return failure(error_kind::unavailable, "s3_failed", response.error().message, description);
+  const auto started_at = options_.now();
+  duration waited{};  // bounds the attempts even if the clock is set back
+  for (unsigned attempts = 1; !options_.stop.stop_requested(); ++attempts) {
+    auto last = send_once(request, description);
+    if (!last.is_temporary_failure) return std::move(last.outcome);
+    if (options_.stop.stop_requested()) break;
+    const bool has_time = availability_ == availability::responding &&
+                          std::max<duration>(waited, options_.now() - started_at) < options_.retry_time;
+    if (!has_time && attempts >= request_attempts_min) {
+      availability_ = availability::given_up;
+      return std::move(last.outcome);
     }
-    wait_before_retry(jittered(delays.after(attempt), std::random_device{}()), options_.stop);
+    const auto delay =
+        std::max(jittered(request_retry_delays.after(attempts), std::random_device{}()), last.retry_after);
+    if (options_.on_retry) options_.on_retry(last.outcome.error(), delay);
+    options_.wait(delay, options_.stop);
+    waited += delay;
   }
   return failure(error_kind::unavailable, "cancelled", "the request to the storage was cancelled", description);
 }
@@ -201,7 +233,8 @@ result<std::string> bucket::put_part(const multipart_upload& upload, std::size_t
   return std::move(response.etag);
 }
 
-result<void> bucket::complete_upload(const multipart_upload& upload, const std::vector<std::string>& etags) {
+result<void> bucket::complete_upload(const multipart_upload& upload, const std::vector<std::string>& etags,
+                                     std::uint64_t size_bytes) {
   std::string body = R"(<CompleteMultipartUpload xmlns="http://s3.amazonaws.com/doc/2006-03-01/">)";
   for (std::size_t i = 0; i < etags.size(); ++i)
     body.append("<Part>")
@@ -211,9 +244,15 @@ result<void> bucket::complete_upload(const multipart_upload& upload, const std::
   body += "</CompleteMultipartUpload>";
   unsigned_request request{"POST", upload.key, {}, content_headers(body, "application/xml"), body};
   request.query["uploadId"] = upload.id;
-  BV_ASSIGN(const auto response, call(std::move(request)));
-  BV_TRY(parse_s3_document(response.body, "CompleteMultipartUploadResult"));
-  return {};
+  const auto confirmation = call(std::move(request)).and_then([](const http_client::answer& response) {
+    return parse_s3_document(response.body, "CompleteMultipartUploadResult");
+  });
+  if (confirmation) return {};
+  // An attempt whose response was lost may have completed it. Later ones then get NoSuchUpload.
+  BV_ASSIGN(const auto objects, list_objects(upload.key));
+  for (const auto& object : objects)
+    if (object.key == upload.key && object.size_bytes == size_bytes) return {};
+  return failure(confirmation.error());
 }
 
 result<void> bucket::abort_upload(const multipart_upload& upload) {

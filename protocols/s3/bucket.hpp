@@ -9,15 +9,26 @@
 #include <utility>
 #include <vector>
 
+#include "base/backoff.hpp"
 #include "base/result.hpp"
 #include "protocols/s3/signature.hpp"
 
 namespace bv::s3 {
 
-inline constexpr unsigned request_attempts_max = 5;
+/// A request that fails temporarily gets this many attempts, however short the retry time is.
+inline constexpr unsigned request_attempts_min = 5;
+inline constexpr backoff request_retry_delays{std::chrono::milliseconds{200}, std::chrono::seconds{20}};
 /// A page with this many entries stays within the XML parser's limit on elements.
 inline constexpr std::size_t page_entries_max = 200;
 inline constexpr std::size_t list_pages_max = 5000;
+
+/// Called before each retry, with the failure and the time until the next attempt.
+using retry_listener = std::function<void(const error& cause, duration delay)>;
+/// "retrying in 3 s: CAUSE"
+std::string retry_text(const error& cause, duration delay);
+
+/// Returns early when a stop is requested.
+void wait_unless_stopped(duration delay, const std::stop_token& stop);
 
 struct bucket_options {
   std::string host;  ///< the value of the Host header
@@ -27,7 +38,9 @@ struct bucket_options {
   std::function<result<http_client::answer>(const http_client::request&)> send;
   std::function<timestamp()> now;
   std::stop_token stop = {};
-  std::chrono::milliseconds first_retry_delay{200};  ///< doubles with each attempt
+  duration retry_time = {};  ///< for how long one request is repeated
+  retry_listener on_retry = {};
+  std::function<void(duration, const std::stop_token&)> wait = wait_unless_stopped;
 };
 
 struct stored_object {
@@ -42,7 +55,11 @@ struct multipart_upload {
   timestamp started_at = {};  ///< set only in a list, and only if the server reports it
 };
 
-/// Blocking requests to one bucket. A request that fails temporarily is repeated. One thread at a time.
+/// Blocking requests to one bucket. One thread at a time.
+///
+/// A request that fails temporarily is repeated for the retry time. It gets only `request_attempts_min` attempts if the
+/// storage has never responded, because the endpoint may be wrong, or if the previous request used up the retry time,
+/// so that the cleanup after a failure does not wait again.
 ///
 /// Errors: `s3_denied`, `s3_object_missing` (kind not_found), `s3_failed`, `cancelled`, and those of the credentials.
 class bucket {
@@ -63,7 +80,10 @@ class bucket {
   result<multipart_upload> start_upload(const std::string& key);
   /// Parts are numbered from 1. Returns the part's ETag.
   result<std::string> put_part(const multipart_upload& upload, std::size_t number, bytes_view content);
-  result<void> complete_upload(const multipart_upload& upload, const std::vector<std::string>& etags);
+  /// If the storage does not confirm it, an object with the upload's key and `size_bytes` counts as the confirmation.
+  /// No other content may therefore be written to that key.
+  result<void> complete_upload(const multipart_upload& upload, const std::vector<std::string>& etags,
+                               std::uint64_t size_bytes);
   /// Succeeds if there is no such upload.
   result<void> abort_upload(const multipart_upload& upload);
   /// The first page of the uploads that are neither completed nor aborted.
@@ -75,11 +95,20 @@ class bucket {
     std::vector<std::string> folders;
   };
 
+  enum class availability : std::uint8_t { unknown, responding, given_up };
+  struct attempt {
+    result<http_client::answer> outcome;
+    bool is_temporary_failure = false;
+    duration retry_after = {};  ///< as the storage demands
+  };
+
   result<listing> list(std::map<std::string, std::string> query);
   /// `request.path` is the object's key, or empty for the bucket itself.
   result<http_client::answer> call(unsigned_request request);
+  attempt send_once(const unsigned_request& request, const std::string& description);
 
   bucket_options options_;
+  availability availability_ = availability::unknown;
 };
 
 }  // namespace bv::s3

@@ -145,10 +145,11 @@ class backup_upload_service final : public edge::service {
   }
 
   void check_bucket(const std::stop_token& stop) {
-    auto backups = open_archive(environment_.config, settings_.url, stop);
+    auto backups = open_archive(environment_.config, settings_.url, {.stop = stop, .waits_for_outages = false});
     const auto newest = backups.and_then([this](archive& opened) { return newest_since_restore(opened); });
     if (stop.stop_requested()) return;
     if (!newest) log_failure("cannot check the backups in the bucket", newest.error());
+    if (newest && *newest && (*newest)->problem) log_failure("the newest backup is unavailable", *(*newest)->problem);
     const std::lock_guard lock(state_mutex_);
     if (newest)
       schedule_.on_newest(*newest, clock_.now());
@@ -173,10 +174,18 @@ class backup_upload_service final : public edge::service {
 
   /// Makes a backup, uploads it, applies retention and records the outcome. The caller holds `upload_mutex_`.
   result<json::object> back_up(json::object arguments, const admin::running& context, trigger cause) {
-    BV_ASSIGN(auto backups, open_archive(environment_.config, settings_.url, context.stop));
+    json::object last_step{{"doing", "upload"}, {"done_bytes", 0}, {"total_bytes", 0}};
+    const admin::running observed{context.stop, [&](const json::object& step) { context.progress(last_step = step); }};
+    const auto report_retry = [&](const error& reason, duration delay) {
+      log_failure("retrying a request to the backup storage", reason);
+      auto step = last_step;
+      step["notice"] = retry_text(reason, delay);
+      context.progress(step);
+    };
+    BV_ASSIGN(auto backups, open_archive(environment_.config, settings_.url, {context.stop, report_retry}));
     set_running(true);
     const auto started_at = clock_.now();
-    auto summary = stage_and_upload(backups, std::move(arguments), context, cause);
+    auto summary = stage_and_upload(backups, std::move(arguments), observed, cause);
     remove_staging_folder();
     if (summary) {
       if (const auto pruned = apply_retention(backups); !pruned && !context.stop.stop_requested()) {
@@ -225,9 +234,17 @@ class backup_upload_service final : public edge::service {
 
   result<void> apply_retention(archive& backups) const {
     if (environment_.warnings && std::ranges::count(environment_.warnings(), "clock_skewed") > 0) return {};
-    BV_ASSIGN(const auto names, backups.prune({settings_.keep, settings_.keep_days, log_->epoch()}, clock_.now()));
-    for (const auto& name : names) environment_.log("deleted an old backup", {{"name", name}});
-    return {};
+    const prune_listener listener{.on_deleted =
+                                      [this](const std::string& name) {
+                                        environment_.log("deleted an old backup", {{"name", name}});
+                                      },
+                                  .on_unavailable =
+                                      [this](const stored_backup& backup) {
+                                        environment_.log(
+                                            "retention keeps an unavailable backup",
+                                            {{"name", backup.name}, {"reason", describe(*backup.problem)}});
+                                      }};
+    return backups.prune({settings_.keep, settings_.keep_days, log_->epoch()}, clock_.now(), listener);
   }
 
   void log_failure(std::string_view message, const error& reason) const {

@@ -3,27 +3,31 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
+#include "base/result.hpp"
 #include "base/time.hpp"
 
 namespace bv::s3 {
 
 enum class backup_state : std::uint8_t {
   complete,
-  incomplete,  ///< it has no manifest: its upload is in progress or was interrupted
-  unreadable,  ///< its manifest is damaged, or has the format of a later version
+  incomplete,   ///< it has no manifest: its upload is in progress or was interrupted
+  unreadable,   ///< its manifest is damaged, or has the format of a later version
+  unavailable,  ///< the storage does not return its manifest, for example because it is archived
 };
 
 struct stored_backup {
   std::string name;
   backup_state state = backup_state::incomplete;
-  timestamp time = {};  ///< when a complete backup was created; when the last object of an incomplete one was written
+  timestamp time = {};  ///< of its creation; if it is incomplete or unreadable, of its last object
   std::uint64_t size_bytes = 0;
-  std::uint64_t events = 0;  ///< all that its log ever had, including those that retention has deleted
-  std::uint64_t epoch = 0;   ///< of the last restore or promotion before it
-  std::string region = {};   ///< empty without regions, and from older versions
+  std::uint64_t events = 0;           ///< all that its log ever had, including those that retention has deleted
+  std::uint64_t epoch = 0;            ///< of the last restore or promotion before it
+  std::string region = {};            ///< empty without regions, and from older versions
+  std::optional<error> problem = {};  ///< why it is unavailable
 };
 
 struct retention_policy {
@@ -41,6 +45,7 @@ inline constexpr duration upload_abandoned_after = std::chrono::hours{24};
 /// after a disk failure would replace the backups that are needed to restore it. A backup that is dated after
 /// `now` is kept but not counted, so it cannot displace one that was just made.
 /// So is one of a later epoch than the policy's. Those of earlier epochs count as older, whenever they were made.
+/// An unreadable or unavailable backup is kept and not counted.
 std::vector<std::string> expired_backups(const std::vector<stored_backup>& backups, const retention_policy& policy,
                                          timestamp now);
 

@@ -21,16 +21,20 @@ bool backup_schedule::is_covered_by(const stored_backup& backup, timestamp start
 void backup_schedule::on_newest(const std::optional<stored_backup>& backup, timestamp now) {
   if (std::exchange(check_failed_, false) && !failing_since_) retry_at_ = {};
   check_at_ = now + bucket_check_interval;
-  if (!backup || backup->state != backup_state::complete) {
-    newest_.reset();
+  newest_.reset();
+  // An unavailable backup counts for the schedule. Otherwise a missing read permission would cause one at every check.
+  const bool is_unavailable = backup && backup->state == backup_state::unavailable;
+  if (!is_unavailable && (!backup || backup->state != backup_state::complete)) {
     if (rule_) due_at_ = std::min(due_at_.value_or(now), now);
     return;
   }
-  newest_ = backup;
   if (rule_) {
     const auto times = rule_->next_times(backup->time, 1);
     due_at_ = times.empty() ? std::nullopt : std::optional(times.front());
   }
+  check_failed_ = is_unavailable;
+  if (is_unavailable) return;
+  newest_ = backup;
   if (failing_since_ && backup->time < *failing_since_) return;
   failing_since_.reset();
   retry_at_ = {};

@@ -28,7 +28,8 @@ class backup_schedule {
   [[nodiscard]] bool is_covered_by(const stored_backup& backup, timestamp started_at) const;
   [[nodiscard]] bool is_overdue(timestamp now) const { return due_at_ && now - *due_at_ > backup_overdue_after; }
   [[nodiscard]] bool needs_check(timestamp now) const { return now >= check_at_; }
-  /// Whether the last check failed, or an attempt failed and no complete backup has replaced it.
+  /// Whether the last check failed or found the newest backup unavailable, or an attempt failed and no complete backup
+  /// has replaced it.
   [[nodiscard]] bool is_failing() const { return check_failed_ || failing_since_.has_value(); }
   /// The newest complete backup.
   [[nodiscard]] const std::optional<stored_backup>& newest() const { return newest_; }

@@ -169,6 +169,7 @@ config::table table() {
           .key("rate_mb", config::integer(0, 1'000'000), &settings::rate_mb)
           .key("part_mb", config::integer(6, 256), &settings::part_mb)  // S3 requires 5 MiB
           .key("timeout_ms", config::span<std::chrono::milliseconds>(100, 600'000), &settings::timeout)
+          .key("retry_ms", config::span<std::chrono::milliseconds>(0, 21'600'000), &settings::retry_time)
           .files(check_backup_connection);
   made.check = check_backup_table;
   return made;
@@ -201,7 +202,7 @@ result<void> check_local_credentials(const config::values& config) {
   return {};
 }
 
-result<archive> open_archive(const config::values& config, const location& place, const std::stop_token& stop,
+result<archive> open_archive(const config::values& config, const location& place, const archive_options& use,
                              const variable_reader& variable) {
   const auto& chosen = config.of<settings>();
   BV_ASSIGN(const auto server, server_of(chosen, place.bucket_name, variable));
@@ -221,7 +222,7 @@ result<archive> open_archive(const config::values& config, const location& place
   options.read_credentials = [chosen, secrets, variable] {
     return read_s3_credentials(chosen, *secrets, variable).and_then(checked_credentials);
   };
-  options.send = [connection, stop,
+  options.send = [connection, stop = use.stop,
                   list_timeout = std::min(chosen.timeout, s3_list_timeout_max)](const http_client::request& request) {
     if (request.target.find("list-type=") == std::string::npos) return connection->ask_unless_stopped(request, stop);
     auto listing = request;
@@ -229,7 +230,9 @@ result<archive> open_archive(const config::values& config, const location& place
     return connection->ask_unless_stopped(listing, stop);
   };
   options.now = [] { return runtime::system_clock().now(); };
-  options.stop = stop;
+  options.stop = use.stop;
+  options.on_retry = use.on_retry;
+  if (use.waits_for_outages) options.retry_time = chosen.retry_time;
   return archive(bucket(std::move(options)), place.prefix, part_size_bytes);
 }
 

@@ -42,6 +42,7 @@ struct settings {
   std::int64_t rate_mb = 0;
   std::uint64_t part_mb = 16;
   std::chrono::milliseconds timeout{120'000};
+  std::chrono::milliseconds retry_time{600'000};
 };
 
 config::table table();
@@ -57,9 +58,15 @@ result<http_client::address> server_of(const settings& chosen, const std::string
 /// Reads the credentials, unless backups are off or they are in Vault. Error `secret_unavailable`.
 result<void> check_local_credentials(const config::values& config);
 
+struct archive_options {
+  std::stop_token stop = {};
+  retry_listener on_retry = {};
+  bool waits_for_outages = true;  ///< if not, a request gets only the minimum number of attempts
+};
+
 /// Connects at the first request. Credentials come from the config's secrets or from the AWS_* variables, and from
 /// nowhere else. Errors: those of server_of(); requests fail with `secret_unavailable` if there are no credentials.
-result<archive> open_archive(const config::values& config, const location& place, const std::stop_token& stop = {},
+result<archive> open_archive(const config::values& config, const location& place, const archive_options& use = {},
                              const variable_reader& variable = process_variable);
 
 }  // namespace bv::s3

@@ -47,6 +47,7 @@ class MockS3:
     def __init__(self):
         self.objects, self.uploads, self.lock = {}, {}, threading.Lock()
         self.intercept = lambda method, key: None  # may block, or return a response instead of the usual one
+        self.alter_completion = lambda response: response  # after it took effect; None closes the connection
         self.server = ThreadingHTTPServer(("127.0.0.1", 0), Handler)
         self.server.storage = self
         self.endpoint = f"http://127.0.0.1:{self.server.server_port}"
@@ -98,7 +99,7 @@ class MockS3:
         if any(len(content) < PART_SIZE_BYTES_MIN for content, _ in named[:-1]):
             return rejection(400, "EntityTooSmall")
         self.objects[key] = b"".join(content for content, _ in named)
-        return 200, element("CompleteMultipartUploadResult", Key=key)
+        return self.alter_completion((200, element("CompleteMultipartUploadResult", Key=key)))
 
     def list_uploads(self):
         entries = [element("Upload", Key=key, UploadId=upload) for upload, (key, _) in self.uploads.items()]
@@ -142,6 +143,9 @@ class Handler(BaseHTTPRequestHandler):
         if not response:
             with storage.lock:
                 response = storage.respond(self.command, key, query, self.headers, body)
+        if not response:
+            self.close_connection = True
+            return
         status, content = response
         content = content.encode() if isinstance(content, str) else content
         self.send_response(status)

@@ -3,8 +3,10 @@
 import os
 import shutil
 import signal
+import socket
 import subprocess
 import threading
+import time
 import unittest
 from concurrent.futures import ThreadPoolExecutor
 
@@ -115,15 +117,99 @@ class s3_backup_test(S3Cases, unittest.TestCase):
         check = subprocess.run([binary(), "node", "--check"], capture_output=True, text=True, env=self.node().environment(), cwd=self.folder)
         self.assertIn("warning: backups will fail", check.stderr)
 
-    @long_only
-    def test_an_interrupted_download_is_deleted(self):
+    def spawn_admin(self, *arguments):
+        # A background job of a shell ignores SIGINT, and its children inherit that.
+        previous = signal.signal(signal.SIGINT, signal.default_int_handler)
+        command = self.enterContext(subprocess.Popen([binary(), "admin", *arguments], env={**os.environ, **self.variables},
+                                                     stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True))
+        signal.signal(signal.SIGINT, previous)
+        self.addCleanup(command.kill)
+        return command
+
+    def spawn_until_retry(self, *arguments):
+        command = self.spawn_admin(*arguments)
+        self.assertIn("503: SlowDown", next((line for line in command.stderr if line.startswith("retrying in ")), "no retry"))
+        return command
+
+    def fail_at(self, file, response):
+        """All requests for that file get the response. Returns the list of keys that are served."""
+        served = []
+        self.storage.intercept = lambda method, key: response if key.endswith(file) else served.append(key)
+        return served
+
+    def test_an_interrupted_download_is_kept_and_resumed(self):
         backup = self.upload(self.node().start())
-        restore = ["restore", "--from", backup["folder"], "--data-dir", self.folder / "restored"]
-        reached, _ = self.hang_at("/log/CURRENT", "GET")
-        with subprocess.Popen([binary(), "admin", *restore], env={**os.environ, **self.variables}) as command:
-            self.assertTrue(reached.wait(TIMEOUT_S))
-            command.terminate()
-        self.assertEqual((command.returncode, list(self.folder.glob("restored*"))), (-signal.SIGTERM, []))
+        for arguments, pattern, interrupt in ((["restore", "--data-dir", self.folder / "restored"], "restored.*", signal.SIGTERM),
+                                              (["verify"], "tmp/bv-download-*", signal.SIGINT)):
+            arguments += ["--from", f"{self.url}/latest"]
+            served = self.fail_at("/contracts", rejection(503, "SlowDown"))
+            command = self.spawn_until_retry(*arguments)
+            command.send_signal(interrupt)
+            self.assertEqual(command.wait(TIMEOUT_S), -interrupt)
+            self.assertIn(f"the download stays in {next(self.folder.glob(pattern))}", command.stderr.read())
+            self.assertTrue([key for key in served if "/log/" in key])
+
+            self.fail_at("/contracts", rejection(403, "ExpiredToken"))
+            self.assertRegex(self.admin(*arguments, code=1), r"(?s)the download stays in.*ExpiredToken")
+
+            served = self.fail_at("/none", None)
+            self.assertEqual(self.admin(*arguments)["cursor"], backup["cursor"])
+            self.assertEqual([key for key in served if "/log/" in key], [])
+            self.assertEqual(list(self.folder.glob(pattern)), [])
+
+    def test_a_backup_shows_its_retries_and_ends_with_its_command(self):
+        node = self.node().start()
+        self.fail_at("/contracts", rejection(503, "SlowDown"))
+        command = self.spawn_until_retry("backup", "--data-dir", node.folder / "data", "--to", self.url)
+        command.send_signal(signal.SIGINT)
+        eventually("the upload ends", lambda: node.log_line("the backup was cancelled"))
+        self.assertEqual(node.log_line("retrying a request to the backup storage")["code"], "s3_failed")
+
+    def test_an_archived_backup_stops_neither_the_list_nor_retention(self):
+        node = self.node(BV_BACKUP_KEEP=2).start()
+        archived = self.upload(node)["folder"]
+        self.fail_at(f"{archived.rpartition('/')[2]}/manifest.json", rejection(403, "InvalidObjectState"))
+        self.assertIn("InvalidObjectState", self.admin("verify", "--from", f"{self.url}/latest", code=1))
+        later = [self.upload(node) for _ in range(4)]
+        self.assertNotIn("retention_error", later[-1])
+        self.assertEqual((self.listed("unavailable"), self.listed()), ([archived], [backup["folder"] for backup in later[2:]]))
+        self.assertIn("InvalidObjectState", self.admin("backups")["backups"][0]["reason"])
+
+    @long_only
+    def test_transfers_outlast_an_outage_of_four_seconds_unless_the_retry_time_is_shorter(self):
+        def start_outage_at(file):
+            started = {}
+
+            def intercept(method, key):
+                is_down = key.endswith(file) and time.monotonic() - started.setdefault("at", time.monotonic()) < 4
+                return rejection(503, "SlowDown") if is_down else None
+            self.storage.intercept = intercept
+
+        start_outage_at("/log/CURRENT")
+        backup = self.upload(self.node().start())
+        start_outage_at("/log/CURRENT")
+        self.assertEqual(self.admin("restore", "--from", backup["folder"], "--data-dir", self.folder / "restored")["events"], backup["events"])
+        self.fail_at("/log/CURRENT", rejection(503, "SlowDown"))
+        self.variables["BV_BACKUP_RETRY_MS"] = "0"
+        self.assertEqual(self.admin("verify", "--from", backup["folder"], code=1).count("retrying in"), 4)
+
+    @long_only
+    def test_a_wrong_endpoint_fails_after_five_attempts(self):
+        with socket.socket() as not_listening:
+            not_listening.bind(("127.0.0.1", 0))
+            self.variables["BV_BACKUP_ENDPOINT"] = f"http://127.0.0.1:{not_listening.getsockname()[1]}"
+            self.assertEqual(self.admin("backups", code=1).count("retrying in"), 4)
+
+    @long_only
+    def test_a_completion_without_a_result_does_not_fail_the_backup(self):
+        node = self.node().start()
+        self.write_large_file(node)
+        for replacement in (None, (200, " \n "), rejection(200, "ServiceUnavailable")):
+            with self.subTest(replacement):
+                completions = []
+                self.storage.alter_completion = lambda response: completions.append(response) or replacement
+                self.admin("verify", "--from", self.upload(node)["folder"])
+                self.assertTrue(completions)
 
     @long_only
     def test_a_storage_that_never_responds_is_reported_within_minutes(self):

@@ -112,9 +112,8 @@ class S3Cases:
         self.assertEqual(self.cart(node), cart)
         eventually("the restored log is backed up at once", lambda: metrics_of(node)[COMPLETED] == 1, TIMEOUT_S)
 
-    @long_only
-    def test_a_file_of_several_parts_is_restored(self):
-        node = self.node().start()
+    def write_large_file(self, node):
+        """Creates products until a file of the log has three parts. Returns their descriptions by path."""
         log, descriptions = node.folder / "data" / "log", {}
         with node.connect() as connection:
             while max(file.stat().st_size for file in log.iterdir()) < 13_000_000:
@@ -124,6 +123,12 @@ class S3Cases:
                 created = connection.request("POST", path + "/create", product, "admin")
                 self.assertTrue(created.ok, created.body)
                 descriptions[path] = product["description"]
+        return descriptions
+
+    @long_only
+    def test_a_file_of_several_parts_is_restored(self):
+        node = self.node().start()
+        descriptions = self.write_large_file(node)
         backup = self.upload(node)
         copy = self.node("copy")
         self.assertEqual(self.admin("restore", "--from", backup["folder"], "--data-dir", copy.folder / "data")["events"], backup["events"])

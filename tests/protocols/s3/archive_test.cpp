@@ -2,6 +2,7 @@
 
 #include <doctest/doctest.h>
 
+#include <filesystem>
 #include <fstream>
 #include <limits>
 #include <map>
@@ -26,9 +27,13 @@ struct memory_storage {
   std::size_t outage_from = std::numeric_limits<std::size_t>::max();  ///< this request and all later ones fail
   bool loses_only_response = false;                                   ///< the first of them takes effect
   std::function<void()> before_list = [] {};
+  /// May respond instead of the storage.
+  std::function<std::optional<http_client::answer>(const http_client::request&)> intercept = {};
+  std::size_t downloaded_bytes = 0;  ///< of ranges
 
   result<http_client::answer> send(const http_client::request& request) {
     const auto number = requests++;
+    if (const auto response = intercept ? intercept(request) : std::nullopt) return *response;
     if (number < outage_from) return respond(request);
     if (number == outage_from && loses_only_response) respond(request);
     return failure(error_kind::unavailable, "no_answer", "the connection was closed");
@@ -53,7 +58,9 @@ struct memory_storage {
       const auto first = std::stoull(value.substr(value.find('=') + 1));
       const auto last = std::stoull(value.substr(value.find('-') + 1));
       if (first >= objects[key].size()) return s3_error_response(416, "InvalidRange");
-      return s3_response(206, objects[key].substr(first, last - first + 1));
+      auto piece = objects[key].substr(first, last - first + 1);
+      downloaded_bytes += piece.size();
+      return s3_response(206, std::move(piece));
     }
     return s3_response(200, objects[key]);
   }
@@ -63,6 +70,7 @@ struct memory_storage {
       uploads[key].clear();
       return s3_response(200, "<InitiateMultipartUploadResult><UploadId>1</UploadId></InitiateMultipartUploadResult>");
     }
+    if (!uploads.contains(key)) return s3_error_response(404, "NoSuchUpload");
     if (request.method == "PUT") {
       CHECK(request.json.size() <= test_part_size_bytes);
       uploads.at(key) += request.json;
@@ -126,10 +134,22 @@ struct archive_fixture {
 
   void check_download(const std::string& name) {
     const storage::scratch_folder target;
-    REQUIRE(backups.download(name, target.path + "/copy", {}).has_value());
+    check_download(name, target.path + "/copy");
+  }
+
+  void check_download(const std::string& name, const std::string& target) {
+    REQUIRE(backups.download(name, target, {}).has_value());
     for (const auto& entry : files)
-      CHECK(storage::read_small_file(target.path + "/copy/" + entry.first, 100).value() == entry.second);
-    CHECK(storage::read_manifest(target.path + "/copy").has_value());
+      CHECK(storage::read_small_file(target + "/" + entry.first, 100).value() == entry.second);
+    CHECK(storage::read_manifest(target).has_value());
+  }
+
+  /// Requests with that method for the manifest of that backup get the response.
+  void reject_manifest(const std::string& method, const std::string& name, const http_client::answer& response) {
+    server.intercept = [=](const http_client::request& request) {
+      const bool matches = request.method == method && request.target.ends_with(name + "/manifest.json");
+      return matches ? std::optional(response) : std::nullopt;
+    };
   }
 
   const timestamp start = parse_rfc3339(upload_time_text).value();
@@ -221,13 +241,14 @@ TEST_CASE("s3 archive: a backup that is dated in the future is reported instead 
   f.check_download(f.name_at(0));
 }
 
-TEST_CASE("s3 archive: a missing or truncated object or a damaged manifest fails the download") {
+TEST_CASE("s3 archive: a missing, truncated or altered object or a damaged manifest fails the download") {
   archive_fixture f;
   REQUIRE(f.backups.upload(f.source, f.name_at(0), {}).has_value());
   const auto prefix = "prod/" + f.name_at(0);
   SUBCASE("missing") { f.server.objects.erase(prefix + "/log/large"); }
   SUBCASE("truncated within a piece") { f.server.objects[prefix + "/log/large"].resize(15); }
   SUBCASE("truncated between pieces") { f.server.objects[prefix + "/log/large"].resize(20); }
+  SUBCASE("altered") { f.server.objects[prefix + "/log/large"][3] = '!'; }
   SUBCASE("manifest") {
     f.server.objects[prefix + "/manifest.json"].resize(20);
     CHECK(f.backups.newest(f.start).value().value().state == backup_state::unreadable);
@@ -254,6 +275,93 @@ TEST_CASE("s3 archive: remains of uploads are deleted after a day, and other obj
   CHECK(f.server.uploads.size() == 1);
   for (const auto* stored : {&f.server.objects, &f.server.uploads})
     for (const auto& entry : *stored) CHECK(entry.second == "foreign");
+}
+
+TEST_CASE("s3 archive: a download that is interrupted at any request resumes, and transfers each byte once") {
+  bool finished = false;
+  for (std::size_t request = 0; !finished; ++request) {
+    CAPTURE(request);
+    REQUIRE(request < 100);
+    archive_fixture f;
+    const auto size_bytes = f.backups.upload(f.source, f.name_at(0), {}).value().size_bytes;
+    const auto copy = f.folder.path + "/copy";
+    f.server.outage_from = f.server.requests + request;
+    finished = f.backups.download(f.name_at(0), copy, {}).has_value();
+    CHECK(storage::read_manifest(copy).has_value() == finished);
+    f.server.outage_from = std::numeric_limits<std::size_t>::max();
+    f.check_download(f.name_at(0), copy);
+    CHECK(f.server.downloaded_bytes == size_bytes);
+  }
+}
+
+TEST_CASE("s3 archive: a resumed download replaces wrong files and deletes those of another backup") {
+  archive_fixture f;
+  REQUIRE(f.backups.upload(f.source, f.name_at(0), {}).has_value());
+  const auto copy = f.folder.path + "/copy";
+  f.check_download(f.name_at(0), copy);
+  std::ofstream(copy + "/log/large") << "THREE par";
+  std::ofstream(copy + "/log/one") << "TEN bytes.";
+  std::ofstream(copy + "/log/empty") << "too long";
+  for (const auto* stray : {"/log/000009.log", "/other"}) std::ofstream(copy + stray) << "stray";
+  f.check_download(f.name_at(0), copy);
+  CHECK_FALSE(std::filesystem::exists(copy + "/log/000009.log"));
+  CHECK_FALSE(std::filesystem::exists(copy + "/other"));
+}
+
+TEST_CASE("s3 archive: a file whose multipart upload the storage loses is uploaded again, a bounded number of times") {
+  for (const unsigned losses : {file_uploads_max - 1, file_uploads_max}) {
+    archive_fixture f;
+    unsigned lost = 0;
+    f.server.intercept = [&](const http_client::request& request) {
+      if (request.method == "POST" && request.target.ends_with("/large?uploadId=1") && lost < losses) {
+        lost += 1;
+        f.server.uploads.clear();
+      }
+      return std::optional<http_client::answer>();
+    };
+    const auto uploaded = f.backups.upload(f.source, f.name_at(0), {});
+    CHECK(lost == losses);
+    REQUIRE(uploaded.has_value() == (losses < file_uploads_max));
+    if (uploaded) f.check_download(f.name_at(0));
+  }
+}
+
+TEST_CASE("s3 archive: an unavailable backup is listed, and retention neither counts nor deletes it") {
+  for (const auto& response : {s3_error_response(403, "InvalidObjectState"), s3_error_response(500, "InternalError")}) {
+    archive_fixture f;
+    for (const int second : {0, 1, 2, 3, 4}) REQUIRE(f.backups.upload(f.source, f.name_at(second), {}).has_value());
+    f.reject_manifest("GET", f.name_at(3), response);
+    const auto listed = f.backups.list().value().at(3);
+    CHECK(listed.state == backup_state::unavailable);
+    CHECK(listed.time == f.start + std::chrono::seconds{3});
+    CHECK(listed.size_bytes > 0);
+    CHECK(listed.problem.has_value());
+
+    std::vector<std::string> reported;
+    const prune_listener listener{
+        .on_unavailable = [&](const stored_backup& backup) { reported.push_back(backup.name); }};
+    CHECK(f.backups.prune({.keep = 2}, f.start, listener).has_value());
+    CHECK(reported == std::vector{f.name_at(3)});
+    f.server.intercept = {};
+    CHECK(f.complete_names() == std::vector{f.name_at(2), f.name_at(3), f.name_at(4)});
+  }
+}
+
+TEST_CASE("s3 archive: an unavailable backup can be the newest, unless a later one is of an earlier epoch") {
+  archive_fixture f;
+  REQUIRE(f.backups.upload(f.source, f.name_at(0), {}).has_value());
+  f.reject_manifest("GET", f.name_at(0), s3_error_response(403, "InvalidObjectState"));
+  CHECK(f.backups.newest(f.start).value().value().state == backup_state::unavailable);
+  REQUIRE(f.backups.upload(f.source, f.name_at(1), {}).has_value());
+  CHECK_FALSE(f.backups.newest(f.start, 1).value().has_value());
+}
+
+TEST_CASE("s3 archive: a backup that cannot be deleted is reported, and the others are deleted") {
+  archive_fixture f;
+  for (const int second : {0, 1, 2, 3}) REQUIRE(f.backups.upload(f.source, f.name_at(second), {}).has_value());
+  f.reject_manifest("DELETE", f.name_at(1), s3_error_response(403, "AccessDenied"));
+  CHECK(f.backups.prune({.keep = 1}, f.start).error().code == "s3_denied");
+  CHECK(f.complete_names() == std::vector{f.name_at(1), f.name_at(3)});
 }
 
 }  // namespace

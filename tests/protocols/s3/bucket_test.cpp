@@ -11,14 +11,17 @@ namespace {
 
 /// Sends the responses in order, and repeats the last one.
 struct scripted_storage {
-  std::vector<http_client::answer> responses;
+  std::vector<result<http_client::answer>> responses;
   std::vector<std::string> targets = {};
+  duration waited = {};
 
-  bucket open() {
-    return test_bucket([this](const http_client::request& request) -> result<http_client::answer> {
-      targets.push_back(request.target);
-      return responses[std::min(targets.size(), responses.size()) - 1];
-    });
+  bucket open(duration retry_time = {}) {
+    return test_bucket(
+        [this](const http_client::request& request) -> result<http_client::answer> {
+          targets.push_back(request.target);
+          return responses[std::min(targets.size(), responses.size()) - 1];
+        },
+        {}, retry_time, [this](const error&, duration delay) { waited += delay; });
   }
 };
 
@@ -38,7 +41,52 @@ TEST_CASE("s3 bucket: temporary failures are retried a bounded number of times")
 
   scripted_storage failing{{s3_response(502, "<html>")}};
   CHECK(failing.open().put("key", "content").error().code == "s3_failed");
-  CHECK(failing.targets.size() == request_attempts_max);
+  CHECK(failing.targets.size() == request_attempts_min);
+}
+
+constexpr std::chrono::minutes test_retry_time{10};
+
+result<http_client::answer> refused_connection() {
+  return failure(error_kind::unavailable, "connect_failed", "refused");
+}
+
+TEST_CASE("s3 bucket: a request outlasts an outage of minutes") {
+  for (const auto& outage : {result<http_client::answer>(s3_error_response(503, "SlowDown")), refused_connection()}) {
+    scripted_storage server{std::vector(25, outage)};
+    server.responses.front() = server.responses.back() = s3_response(200);
+    auto target = server.open(test_retry_time);
+    REQUIRE(target.put("first", "content").has_value());
+    CHECK(target.put("second", "content").has_value());
+    CHECK(server.waited > std::chrono::minutes{2});
+  }
+}
+
+TEST_CASE("s3 bucket: the retry time ends a request, and the next one does not wait for it again") {
+  scripted_storage server{{s3_response(503)}};
+  auto target = server.open(test_retry_time);
+  CHECK(target.put("key", "content").error().code == "s3_failed");
+  CHECK(server.waited >= test_retry_time);
+  CHECK(server.waited < test_retry_time + request_retry_delays.longest);
+  server.targets.clear();
+  CHECK_FALSE(target.remove("key").has_value());
+  CHECK(server.targets.size() == request_attempts_min);
+}
+
+TEST_CASE("s3 bucket: a wrong endpoint, wrong credentials and an unsupported request fail within seconds") {
+  for (const auto& response :
+       {refused_connection(), result<http_client::answer>(s3_error_response(403, "AccessDenied")),
+        result<http_client::answer>(s3_error_response(501, "NotImplemented"))}) {
+    scripted_storage server{{response}};
+    CHECK_FALSE(server.open(test_retry_time).get("key").has_value());
+    CHECK(server.waited <= std::chrono::seconds{3});
+  }
+}
+
+TEST_CASE("s3 bucket: Retry-After sets the delay, up to the longest one") {
+  scripted_storage server{{http_client::answer{.status = 503, .retry_after = "7"},
+                           http_client::answer{.status = 429, .retry_after = "9000"}, s3_response(200)}};
+  REQUIRE(server.open().get("key").has_value());
+  CHECK(server.waited == std::chrono::seconds{7} + request_retry_delays.longest);
 }
 
 TEST_CASE("s3 bucket: a rejection is reported with the storage's reason, and is not retried") {
@@ -61,10 +109,29 @@ TEST_CASE("s3 bucket: an upload is completed only by a result document, not by t
   const std::vector<std::string> etags{"\"tag\""};
   for (const auto& response : {s3_error_response(200, "InternalError"), s3_response(200, "  ")}) {
     scripted_storage server{{response}};
-    CHECK_FALSE(server.open().complete_upload(upload, etags).has_value());
+    CHECK_FALSE(server.open().complete_upload(upload, etags, 7).has_value());
   }
   scripted_storage slow{{s3_response(200, " \n<?xml version=\"1.0\"?><CompleteMultipartUploadResult/>")}};
-  CHECK(slow.open().complete_upload(upload, etags).has_value());
+  CHECK(slow.open().complete_upload(upload, etags, 7).has_value());
+}
+
+TEST_CASE("s3 bucket: a completion with an unknown outcome is repeated, and then decided by the object") {
+  const multipart_upload upload{"key", "1"};
+  const std::vector<std::string> etags{"\"tag\""};
+  const auto gone = s3_error_response(404, "NoSuchUpload");
+  for (const auto& unknown : std::vector<result<http_client::answer>>{
+           failure(error_kind::unavailable, "no_answer", "closed"), s3_response(200, " \n "),
+           s3_error_response(200, "ServiceUnavailable")}) {
+    const auto completes = [&](const http_client::answer& second, const http_client::answer& page,
+                               std::uint64_t size_bytes) {
+      scripted_storage server{{unknown, second, page}};
+      return server.open().complete_upload(upload, etags, size_bytes).has_value();
+    };
+    CHECK(completes(s3_response(200, "<CompleteMultipartUploadResult/>"), s3_response(500), 7));
+    CHECK(completes(gone, list_page("key", ""), 7));
+    CHECK_FALSE(completes(gone, list_page("key", ""), 8));
+    CHECK_FALSE(completes(gone, list_page("key2", ""), 7));
+  }
 }
 
 TEST_CASE("s3 bucket: a list follows continuation tokens and ignores keys outside its prefix") {

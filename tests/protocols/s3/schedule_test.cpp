@@ -89,5 +89,17 @@ TEST_CASE("backup schedule: without a rule nothing is due, but the bucket is sti
   CHECK_FALSE(schedule.is_overdue(november("30T00:00")));
 }
 
+TEST_CASE("backup schedule: an unavailable newest backup is a failure, but neither causes nor prevents a backup") {
+  const auto start = november("10T12:00");
+  auto schedule = nightly(start);
+  schedule.on_newest(stored_backup{"name", backup_state::unavailable, november("10T02:00")}, start);
+  CHECK(schedule.is_failing());
+  CHECK_FALSE(schedule.newest().has_value());
+  CHECK_FALSE(schedule.is_due(november("11T01:59")));
+  CHECK(schedule.is_due(november("11T02:00")));
+  schedule.on_newest(created_at(november("11T02:00")), november("11T02:05"));
+  CHECK_FALSE(schedule.is_failing());
+}
+
 }  // namespace
 }  // namespace bv::s3

@@ -8,8 +8,9 @@ namespace bv::s3 {
 
 using test_transport = std::function<result<http_client::answer>(const http_client::request&)>;
 
-/// The bucket `shop`, without a socket and without delays.
-inline bucket test_bucket(test_transport send, std::stop_token stop = {}) {
+/// The bucket `shop`, without a socket. Its delays take no time, but count towards `retry_time`.
+inline bucket test_bucket(test_transport send, std::stop_token stop = {}, duration retry_time = {},
+                          retry_listener on_retry = {}) {
   return bucket(bucket_options{.host = "storage.invalid",
                                .path = "/shop",
                                .region = "local",
@@ -19,7 +20,9 @@ inline bucket test_bucket(test_transport send, std::stop_token stop = {}) {
                                .send = std::move(send),
                                .now = [] { return timestamp{}; },
                                .stop = std::move(stop),
-                               .first_retry_delay = std::chrono::milliseconds{0}});
+                               .retry_time = retry_time,
+                               .on_retry = std::move(on_retry),
+                               .wait = [](duration, const std::stop_token&) {}});
 }
 
 inline http_client::answer s3_response(unsigned status, std::string body = {}) {

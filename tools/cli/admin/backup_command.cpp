@@ -38,7 +38,7 @@ std::string text_of(const json::object& summary) {
 
 /// The node tells a few times a second how far it is; but one of its steps may be a long one.
 constexpr std::chrono::minutes backup_silence_max{10};
-/// Covers all attempts of a request to S3 with the longest timeout.
+/// The node reports each retry of a request to S3, but no progress while it deletes old backups.
 constexpr std::chrono::minutes upload_silence_max{60};
 
 result<storage::backup_task> task_shown_on(progress_line& line, bool silent, const std::string& encryption_key_file) {
@@ -158,6 +158,7 @@ int run_backup_command(const backup_command_options& options) {
         [&](const json::object& now) {
           if (!options.json)
             line.show(now.at("doing").as_string(), number(now, "done_bytes"), number(now, "total_bytes"));
+          if (const auto* const notice = now.if_contains("notice")) line.print_notice(notice->as_string().c_str());
         },
         uploads ? upload_silence_max : backup_silence_max);
   }();
@@ -182,12 +183,12 @@ int run_restore_command(const restore_command_options& options) {
     progress_line line(stderr, ::isatty(STDERR_FILENO) != 0);
     auto how = *point;
     BV_ASSIGN(how.task, task_shown_on(line, options.json, options.encryption_key_file));
-    local_backup local;
-    BV_ASSIGN(const auto from,
-              local.open(options.from, options.node, options.verify_only ? "" : options.data_dir, how.task));
-    if (!options.through.empty()) BV_TRY(end_at_cursor(how, from, options.through));
-    BV_TRY(check_readable(from, options.hosted));
-    return options.verify_only ? storage::plan_restore(from, how) : storage::restore(from, options.data_dir, how);
+    const backup_source source{options.from, options.node, options.verify_only ? "" : options.data_dir};
+    return with_local_backup(source, how.task, line, [&](const std::string& from) -> result<storage::restore_plan> {
+      if (!options.through.empty()) BV_TRY(end_at_cursor(how, from, options.through));
+      BV_TRY(check_readable(from, options.hosted));
+      return options.verify_only ? storage::plan_restore(from, how) : storage::restore(from, options.data_dir, how);
+    });
   }();
   if (!made) return give_up("restore", made.error());
   print_restored(options, plan_summary(*made));
@@ -202,13 +203,14 @@ int run_verify_command(const verify_command_options& options) {
     storage::restore_options whole;
     whole.cause_of = delivery_causes(options.hosted);
     BV_ASSIGN(whole.task, task_shown_on(line, options.json, options.encryption_key_file));
-    local_backup local;
-    BV_ASSIGN(const auto from, local.open(options.from, options.node, "", whole.task));
-    if (const auto readable = check_readable(from, options.hosted); !readable) {
-      BV_TRY(storage::verify_backup(from, whole.task));  // damage may be the reason
-      return failure(readable.error());
-    }
-    return storage::plan_restore(from, whole);
+    const auto verify = [&](const std::string& from) -> result<storage::restore_plan> {
+      if (const auto readable = check_readable(from, options.hosted); !readable) {
+        BV_TRY(storage::verify_backup(from, whole.task));  // damage may be the reason
+        return failure(readable.error());
+      }
+      return storage::plan_restore(from, whole);
+    };
+    return with_local_backup({options.from, options.node}, whole.task, line, verify);
   }();
   if (!seen) return give_up("verify", seen.error());
   if (options.json)

@@ -27,6 +27,12 @@ void progress_line::show_count(std::string_view doing, std::uint64_t done, std::
   show_line(doing, done, std::to_string(done) + " of " + std::to_string(total));
 }
 
+void progress_line::print_notice(const std::string& text) {
+  std::fprintf(out_, "%s%s\n", open_ ? "\n" : "", text.c_str());
+  std::fflush(out_);
+  open_ = false;
+}
+
 void progress_line::show_line(std::string_view doing, std::uint64_t step, const std::string& how_far) {
   if (doing == doing_ && step == shown_) return;
   if (open_ && doing != doing_) std::fputc('\n', out_);

@@ -22,6 +22,8 @@ class progress_line {
   void show(std::string_view doing, std::uint64_t done_bytes, std::uint64_t total_bytes);
   /// Of things that are counted: "shards settled: 3 of 16".
   void show_count(std::string_view doing, std::uint64_t done, std::uint64_t total);
+  /// Prints a line of its own between two steps.
+  void print_notice(const std::string& text);
 
  private:
   void show_line(std::string_view doing, std::uint64_t step, const std::string& how_far);

@@ -1,6 +1,7 @@
 #include "tools/cli/admin/remote_backups.hpp"
 
-#include <semaphore.h>
+#include <sys/stat.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <array>
@@ -8,13 +9,15 @@
 #include <boost/json.hpp>
 #include <csignal>
 #include <cstdio>
-#include <cstdlib>
 #include <filesystem>
+#include <map>
 
+#include "base/hash.hpp"
 #include "protocols/command_line/exit_codes.hpp"
 #include "protocols/s3/settings.hpp"
 #include "runtime/clock.hpp"
 #include "storage/backup/restore.hpp"
+#include "storage/rocks/files/folder_lock.hpp"
 #include "tools/cli/admin/answers.hpp"
 #include "tools/cli/admin/progress_line.hpp"
 #include "tools/server/node/config/own_environment.hpp"
@@ -38,7 +41,7 @@ environment s3_variables() {
 }
 
 /// An empty `url` is the config's.
-result<remote_archive> open_remote_archive(const node_place& node, const std::string& url) {
+result<remote_archive> open_remote_archive(const node_place& node, const std::string& url, progress_line& line) {
   const auto loaded =
       load_config(node.config_file, node.config_file.empty() ? s3_variables() : own_environment(), node.of);
   if (!loaded) return failure(loaded.error().front());
@@ -50,7 +53,10 @@ result<remote_archive> open_remote_archive(const node_place& node, const std::st
   }
   if (place.bucket_name.empty())
     return failure(error_kind::invalid, "bad_arguments", "specify --from, or --config with a [backup] url");
-  BV_ASSIGN(auto backups, s3::open_archive(loaded->others, place));
+  const auto print_retry = [&line](const error& cause, duration delay) {
+    line.print_notice(s3::retry_text(cause, delay));
+  };
+  BV_ASSIGN(auto backups, s3::open_archive(loaded->others, place, {.on_retry = print_retry}));
   return remote_archive{s3::to_url(place), std::move(backups)};
 }
 
@@ -58,6 +64,7 @@ result<remote_archive> open_remote_archive(const node_place& node, const std::st
 result<std::string> latest_backup_name(remote_archive& remote) {
   BV_ASSIGN(auto newest, remote.backups.newest(runtime::system_clock().now()));
   if (!newest) return failure(error_kind::not_found, "not_a_backup", "there is no complete backup", remote.url);
+  if (newest->problem) return failure(*newest->problem);
   BV_ASSIGN(const auto all, remote.backups.list());
   auto backups = all;
   std::erase_if(backups, [&](const s3::stored_backup& backup) {
@@ -80,40 +87,86 @@ result<std::string> latest_backup_name(remote_archive& remote) {
   return newest->name;
 }
 
-std::atomic<int> download_signal{0};
-sem_t download_wake;  // sem_post() is safe in a signal handler
+/// Commands that can download from one prefix to the temporary directory at the same time.
+constexpr int temporary_downloads_max = 16;
 
-void on_download_signal(int number) {
-  download_signal = number;
-  ::sem_post(&download_wake);
+struct download_folder {
+  std::string path;
+  storage::folder_lock lock;
+};
+
+result<download_folder> lock_download_folder(const std::string& path) {
+  BV_ASSIGN(auto lock, storage::folder_lock::take(path));
+  return download_folder{path, std::move(lock)};
 }
 
-/// Until `stop` is requested, SIGINT and SIGTERM delete the folder before they end the process.
-void delete_on_signal(const std::stop_token& stop, const std::string& folder) {
-  constexpr int attempts_max = 5;  // the download can create a file meanwhile
-  ::sem_init(&download_wake, 0, 0);
-  const std::stop_callback on_stop(stop, [] { ::sem_post(&download_wake); });
-  std::vector<int> handled;
-  for (const int number : {SIGINT, SIGTERM}) {
-    if (std::signal(number, on_download_signal) == SIG_IGN)
-      std::signal(number, SIG_IGN);
-    else
-      handled.push_back(number);
+/// Another user can have created an entry with this name in a shared temporary directory.
+bool make_private_folder(const std::string& path) {
+  ::mkdir(path.c_str(), S_IRWXU);
+  struct stat status {};
+  return ::lstat(path.c_str(), &status) == 0 && S_ISDIR(status.st_mode) && status.st_uid == ::geteuid() &&
+         (status.st_mode & (S_IRWXG | S_IRWXO)) == 0;
+}
+
+/// A repeated command gets the same folder. It depends on the prefix and not on the backup, so that commands which keep
+/// failing for `latest` leave only one download.
+result<download_folder> take_download_folder(const std::string& restore_to, const std::string& prefix_url) {
+  if (!restore_to.empty()) {
+    BV_ASSIGN(const auto target, storage::restore_target(restore_to));
+    return lock_download_folder(target + ".downloading");
   }
-  while (!stop.stop_requested() && download_signal == 0) ::sem_wait(&download_wake);
-  for (const int number : handled) std::signal(number, SIG_DFL);
-  if (download_signal == 0) return;
   std::error_code code;
-  for (int attempt = 0; attempt < attempts_max && std::filesystem::exists(folder, code); ++attempt)
-    std::filesystem::remove_all(folder, code);
-  std::raise(download_signal);
+  const auto name = "bv-download-" + std::to_string(::geteuid()) + "-" + std::to_string(hash64(prefix_url)) + "-";
+  const auto stem = (std::filesystem::temp_directory_path(code) / name).string();
+  for (int number = 0; !code && number < temporary_downloads_max; ++number) {
+    const auto path = stem + std::to_string(number);
+    if (!make_private_folder(path)) continue;
+    if (auto folder = lock_download_folder(path)) return folder;
+  }
+  return failure(error_kind::unavailable, "disk_failed", "cannot create a temporary directory; check TMPDIR",
+                 stem + "*");
 }
+
+/// While it exists, SIGINT and SIGTERM print a text before they end the process. At most one may exist.
+class exit_notice {
+ public:
+  explicit exit_notice(const std::string& text) : line_("\n" + text + "\n") {
+    current_line = &line_;
+    struct sigaction action {};
+    action.sa_handler = print_and_exit;
+    action.sa_flags = SA_NODEFER;
+    for (const int number : {SIGINT, SIGTERM}) {
+      ::sigaction(number, nullptr, &previous_[number]);
+      if (previous_[number].sa_handler != SIG_IGN) ::sigaction(number, &action, nullptr);
+    }
+  }
+  ~exit_notice() {
+    for (const auto& [number, action] : previous_) ::sigaction(number, &action, nullptr);
+  }
+  exit_notice(const exit_notice&) = delete;
+  exit_notice& operator=(const exit_notice&) = delete;
+
+ private:
+  static void print_and_exit(int number) {
+    constexpr int signal_exit_base = 128;
+    const auto* const line = current_line.load();
+    [[maybe_unused]] const auto written = ::write(STDERR_FILENO, line->data(), line->size());
+    std::signal(number, SIG_DFL);
+    std::raise(number);
+    ::_exit(signal_exit_base + number);  // the first process of a container ignores the signal
+  }
+
+  static inline std::atomic<const std::string*> current_line{nullptr};
+  const std::string line_;
+  std::map<int, struct sigaction> previous_;
+};
 
 const char* backup_state_name(s3::backup_state state) {
   switch (state) {
     case s3::backup_state::complete: return "complete";
     case s3::backup_state::incomplete: return "incomplete";
     case s3::backup_state::unreadable: return "unreadable";
+    case s3::backup_state::unavailable: return "unavailable";
   }
   return "";
 }
@@ -124,7 +177,8 @@ void print_backups(const std::string& url, const std::vector<s3::stored_backup>&
     auto details = backup.state == s3::backup_state::complete ? std::to_string(backup.events) + " events" : "";
     if (!backup.region.empty()) details += "  region " + backup.region;
     if (!backup.region.empty() || backup.epoch != 0) details += "  epoch " + std::to_string(backup.epoch);
-    std::printf("%s/%s  %-10s  %10s  %s\n", url.c_str(), backup.name.c_str(), backup_state_name(backup.state),
+    if (backup.problem) details = backup.problem->message;
+    std::printf("%s/%s  %-11s  %10s  %s\n", url.c_str(), backup.name.c_str(), backup_state_name(backup.state),
                 size_text(backup.size_bytes).c_str(), details.c_str());
   }
 }
@@ -142,6 +196,7 @@ boost::json::object backups_as_json(const std::string& url, const std::vector<s3
       item["epoch"] = backup.epoch;
       if (!backup.region.empty()) item["region"] = backup.region;
     }
+    if (backup.problem) item["reason"] = describe(*backup.problem);
     items.push_back(std::move(item));
   }
   boost::json::object document;
@@ -153,50 +208,41 @@ boost::json::object backups_as_json(const std::string& url, const std::vector<s3
 
 bool is_s3_url(const std::string& location) { return location.starts_with(s3::url_scheme); }
 
-local_backup::~local_backup() {
-  std::error_code ignored;
-  if (!download_folder_.empty()) std::filesystem::remove_all(download_folder_, ignored);
-}
-
-result<void> local_backup::make_download_folder(const std::string& restore_to) {
-  std::error_code code;
-  if (restore_to.empty()) {
-    auto path = (std::filesystem::temp_directory_path(code) / "bv-download-XXXXXX").string();
-    if (code || !::mkdtemp(path.data()))
-      return failure(error_kind::unavailable, "disk_failed", "cannot create a temporary directory; check TMPDIR", path);
-    download_folder_ = path;
-    return {};
-  }
-  // The name is fixed, so that a repeated restore replaces the download of an interrupted one.
-  BV_ASSIGN(const auto target, storage::restore_target(restore_to));
-  BV_ASSIGN(lock_, storage::folder_lock::take(target + ".downloading"));
-  download_folder_ = target + ".downloading";
-  std::filesystem::remove_all(download_folder_ + "/backup", code);
-  return {};
-}
-
-result<std::string> local_backup::open(const std::string& from, const node_place& node, const std::string& restore_to,
-                                       const storage::backup_task& task) {
-  if (!is_s3_url(from)) return from;
+result<storage::restore_plan> with_local_backup(const backup_source& source, const storage::backup_task& task,
+                                                progress_line& line, const backup_reader& read) {
+  const auto& from = source.from;
+  if (!is_s3_url(from)) return read(from);
   const auto url = from.substr(0, from.find_last_not_of('/') + 1);
   const auto last_slash = url.rfind('/');
   auto name = url.substr(last_slash + 1);
   if (name != "latest" && !s3::is_backup_name(name))
     return failure(error_kind::invalid, "bad_arguments",
                    "the URL must end with /latest, or with a name that `bv admin backups` lists", "--from");
-  BV_ASSIGN(auto remote, open_remote_archive(node, url.substr(0, last_slash)));
-  BV_TRY(make_download_folder(restore_to));
-  signal_watch_ = std::jthread(delete_on_signal, download_folder_);
-  if (name == "latest") {
-    BV_ASSIGN(name, latest_backup_name(remote));
-  }
-  auto folder = download_folder_ + "/backup";
-  BV_TRY(remote.backups.download(name, folder, task));
-  return folder;
+  BV_ASSIGN(auto remote, open_remote_archive(source.node, url.substr(0, last_slash), line));
+  BV_ASSIGN(const auto download, take_download_folder(source.restore_to, remote.url));
+  const auto folder = download.path + "/backup";
+  const auto kept_text = "the download stays in " + download.path + "; repeat the command to resume it, or delete it";
+  const exit_notice on_signal(kept_text);
+  std::error_code ignored;
+  if (std::filesystem::exists(folder, ignored)) line.print_notice("resuming the download in " + download.path);
+  auto plan = [&]() -> result<storage::restore_plan> {
+    if (name == "latest") {
+      BV_ASSIGN(name, latest_backup_name(remote));
+    }
+    BV_TRY(remote.backups.download(name, folder, task));
+    return read(folder);
+  }();
+  const bool is_resumable = !plan && plan.error().code != "backup_damaged" && plan.error().code != "disk_full";
+  if (is_resumable && std::filesystem::exists(folder, ignored))
+    line.print_notice(kept_text);
+  else
+    std::filesystem::remove_all(download.path, ignored);
+  return plan;
 }
 
 int run_list_backups_command(const list_backups_options& options) {
-  auto remote = open_remote_archive(options.node, options.from);
+  progress_line line(stderr, false);
+  auto remote = open_remote_archive(options.node, options.from, line);
   if (!remote) return give_up("backups", remote.error());
   const auto backups = remote->backups.list();
   if (!backups) return give_up("backups", backups.error());

@@ -1,38 +1,27 @@
 #pragma once
 
-#include <optional>
+#include <functional>
 #include <string>
-#include <thread>
 
-#include "storage/backup/task.hpp"
-#include "storage/rocks/files/folder_lock.hpp"
+#include "storage/backup/restore.hpp"
 #include "tools/cli/admin/admin_client.hpp"
+#include "tools/cli/admin/progress_line.hpp"
 
 namespace bv::tools {
 
 bool is_s3_url(const std::string& location);
 
-/// Gives a backup a local directory. One that is in S3 is downloaded, and the download is deleted with this object,
-/// or when SIGINT or SIGTERM ends the process.
-class local_backup {
- public:
-  local_backup() = default;
-  ~local_backup();
-  local_backup(const local_backup&) = delete;
-  local_backup& operator=(const local_backup&) = delete;
-
-  /// Returns the directory. `from` is a directory, `s3://BUCKET/PREFIX/NAME` or `s3://BUCKET/PREFIX/latest`. The download
-  /// goes beside `restore_to`, or to the temporary directory if that is empty. Call it once.
-  result<std::string> open(const std::string& from, const node_place& node, const std::string& restore_to,
-                           const storage::backup_task& task);
-
- private:
-  result<void> make_download_folder(const std::string& restore_to);
-
-  std::string download_folder_;
-  std::optional<storage::folder_lock> lock_;
-  std::jthread signal_watch_;
+struct backup_source {
+  std::string from;  ///< a directory, `s3://BUCKET/PREFIX/NAME` or `s3://BUCKET/PREFIX/latest`
+  node_place node;
+  std::string restore_to = {};  ///< a download goes beside it; empty: to the temporary directory
 };
+using backup_reader = std::function<result<storage::restore_plan>(const std::string& folder)>;
+
+/// Calls `read` with the backup's directory. A backup in S3 is downloaded first. The download is deleted after a success,
+/// if the backup is damaged, and if the disk is full. Otherwise it stays, also after a signal, and the next call resumes it.
+result<storage::restore_plan> with_local_backup(const backup_source& source, const storage::backup_task& task,
+                                                progress_line& line, const backup_reader& read);
 
 struct list_backups_options {
   node_place node;

@@ -2,5 +2,5 @@
 aggregates = ['fraud_policy']
 subdir('contracts')
 
-sources = files('domain.cpp', 'rules/assess.cpp', 'rules/history.cpp')
+sources = files('domain.cpp', 'rules/assess.cpp', 'rules/exchange_rates.cpp', 'rules/history.cpp')
 tests = files('tests/assess_test.cpp')

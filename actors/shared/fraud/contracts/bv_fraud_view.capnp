@@ -62,7 +62,7 @@ struct ListBvFraudExamples $Bv.doc("Labelled payments with their recorded featur
 struct Example {
   id @0 :Text;
   at @1 :Int64 $Bv.instant;
-  values @2 :List(Float64) $Bv.doc("In the order of `features`.");
+  values @2 :List(Float64) $Bv.doc("In the order of `features`. A missing one is null.");
   fraud @3 :Bool;
   source @4 :Source;
   scores @5 :List(Risk.Score) $Bv.doc("What the current and the shadow version gave at that time.");
@@ -90,6 +90,7 @@ struct PolicyStatus {
   model @1 :Text;
   version @2 :UInt32 $Bv.doc("The model's current version; 0 if it has none.");
   problem @3 :Defect $Bv.doc("Without a current version, every payment is allowed. With `noKnownFeature`, all get the same score.");
+  currenciesWithoutRate @4 :List(Text) $Bv.doc("Currencies of scored payments that have no exchange rate. Their amount features are missing.");
 }
 
 struct BvFraudStatus {

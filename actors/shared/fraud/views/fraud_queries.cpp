@@ -8,6 +8,7 @@
 #include "actors/shared/fraud/views/fraud_view.hpp"
 #include "actors/shared/models/views/deployment.hpp"
 #include "actors/shared/risk/rules/assess.hpp"
+#include "actors/shared/risk/rules/exchange_rates.hpp"
 
 namespace bv::fraud {
 namespace {
@@ -54,8 +55,9 @@ result<example_page> list_examples(const examples_query& query, const runtime::a
     auto& assessed = row.assessment;
     // The clock of the node that assessed a payment may be ahead of this one's.
     if (row.label == fraud_case::label::none || (query.maturity_days > 0 && assessed.at > mature_until)) return false;
-    page.items.push_back({std::move(assessed.id), assessed.at, std::move(assessed.values),
-                          row.label == fraud_case::label::fraud, row.source, std::move(assessed.scores)});
+    auto values = risk::training_values(assessed);
+    page.items.push_back({std::move(assessed.id), assessed.at, std::move(values), row.label == fraud_case::label::fraud,
+                          row.source, std::move(assessed.scores)});
     return true;
   };
   // The IDs of orders sort before those of wallet payments and transfers.
@@ -75,6 +77,18 @@ bv_fraud_view::defect defect_of(const models::deployment& deployed, risk::subjec
   return defect::no_known_feature;
 }
 
+/// There is at most one row for each ISO 4217 code.
+result<std::vector<std::string>> currencies_without_rate(const runtime::projection_view& view, std::string_view tenant,
+                                                         risk::subject scored, risk::exchange_rates rates) {
+  std::vector<std::string> currencies;
+  const auto prefix = common::row_key(unrated_table, {tenant, to_string(scored), ""});
+  BV_TRY(view.scan(prefix, prefix + '\xff', false, [&](bytes_view /*key*/, bytes_view currency) {
+    if (!risk::has_rate(currency, rates)) currencies.emplace_back(currency);
+    return true;
+  }));
+  return currencies;
+}
+
 result<scoring_status> get_status(const status_query& /*query*/, const runtime::asking& request,
                                   std::string_view tenant, const runtime::projection_view& view) {
   scoring_status response;
@@ -84,7 +98,9 @@ result<scoring_status> get_status(const status_query& /*query*/, const runtime::
     if (!policy) continue;
     const auto deployed =
         request.known ? models::find_deployment(*request.known, tenant, policy->model) : models::deployment{};
-    response.policies.push_back({scored, policy->model, deployed.current.number, defect_of(deployed, scored)});
+    BV_ASSIGN(auto unrated, currencies_without_rate(view, tenant, scored, policy->rates));
+    response.policies.push_back(
+        {scored, policy->model, deployed.current.number, defect_of(deployed, scored), std::move(unrated)});
   }
   return response;
 }

@@ -72,7 +72,8 @@ class fraud_writer {
 
   result<void> on(processor::dispute::event& evt) {
     const auto& dispute = std::get<processor::dispute::opened>(evt);
-    if (!alleges_fraud(dispute.reason)) return {};
+    // Top-ups and charges have no order, and are not scored.
+    if (dispute.order_id.empty() || !alleges_fraud(dispute.reason)) return {};
     return change_entry(risk::assessment_id("order", dispute.order_id), [](entry& row) { row.disputed = true; });
   }
 
@@ -117,6 +118,9 @@ class fraud_writer {
     if (is_flagged)
       rows_.put(common::row_key(flagged_table, {tenant_, common::newest_first(assessed.at) + assessed.id}),
                 assessed.id);
+    if (risk::lacked_rate(assessed))
+      rows_.put(common::row_key(unrated_table, {tenant_, to_string(assessed.subject), assessed.amount.currency}),
+                assessed.amount.currency);
     entry row{.assessment = std::move(assessed), .unpaid = is_flagged};
     put_entry(row);
   }

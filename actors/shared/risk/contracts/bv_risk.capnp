@@ -30,10 +30,11 @@ struct Assessment {
   amount @4 :Money;
   at @5 :Int64 $Bv.instant;
   action @6 :Action;
-  values @7 :List(Float64) $Bv.doc("The features as they were at that time, in the order that /api/bv/fraud/examples names.");
+  values @7 :List(Float64) $Bv.doc("The features as they were at that time, in the order that /api/bv/fraud/examples names. A missing one is null.");
   model @8 :Text;
   scores @9 :List(Score) $Bv.doc("Empty if the model had no version in use.");
   reasons @10 :List(Reason) $Bv.doc("The strongest first. Empty for an allowed payment.");
+  perDollar @11 :Float64 $Bv.doc("The policy's exchange rate for the amount; 0 if it had none.");
 }
 
 # Tells a saga that its payment is declined or needs a review. It is also the input of that review.
@@ -50,9 +51,10 @@ struct Screening {
 
 struct Attempt {
   at @0 :Int64 $Bv.instant;
-  dollars @1 :Float64;
+  dollars @1 :Float64;  # at the built-in rate, for nodes below feature level 7
   destinationHash @2 :UInt32;
   failed @3 :Bool;
+  amount @4 :Money $Bv.optional;  # absent if such a node stored the attempt
 }
 
 # A payer's assessed payments.

@@ -8,6 +8,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "actors/shared/risk/contracts/bv_risk.hpp"
 #include "actors/shared/risk/contracts/fraud_policy.hpp"
@@ -21,6 +22,13 @@ inline constexpr char party_table = 'c';   ///< <tenant>/<customer or account>: 
 
 /// The names of an assessment's `values`. Stored assessments depend on the order, so only append.
 std::span<const std::string_view> feature_names(subject scored);
+
+/// An assessment's `values` for training. Older nodes counted a currency without a rate as dollars, and the amount
+/// features that they recorded for one are returned as missing.
+std::vector<double> training_values(const assessment& assessed);
+
+/// Whether the amount features were recorded as missing, because the payment's currency had no exchange rate.
+bool lacked_rate(const assessment& assessed);
 
 /// The ID of an assessment, which is also a valid entity ID. `kind` is "order", "payment" or "transfer".
 std::string assessment_id(std::string_view kind, std::string_view id);

@@ -2,25 +2,15 @@
 
 #include <algorithm>
 #include <bitvelocity/toolkit/encoding.hpp>
-#include <bitvelocity/toolkit/money.hpp>
+
+#include "actors/shared/risk/rules/exchange_rates.hpp"
 
 namespace bv::risk {
-namespace {
-
-double in_dollars(const common::money& amount) {
-  auto value = static_cast<double>(amount.minor);
-  if (const auto rate = common::ten_thousand_dollars_in(amount.currency))
-    return value * 10'000 / static_cast<double>(*rate);
-  const auto currency = common::find_currency(amount.currency);
-  for (int digits = currency ? currency->digits : 2; digits > 0; --digits) value /= 10;
-  return value;
-}
-
-}  // namespace
 
 attempt attempt_of(const assessment& assessed) {
-  return {assessed.at, in_dollars(assessed.amount), static_cast<std::uint32_t>(hash64(assessed.destination)),
-          assessed.action == action::decline};
+  return {assessed.at, in_dollars(assessed.amount, {}).value_or(0),
+          static_cast<std::uint32_t>(hash64(assessed.destination)), assessed.action == action::decline,
+          assessed.amount};
 }
 
 void add_attempt(history& earlier, const assessment& assessed) {

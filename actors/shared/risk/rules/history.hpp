@@ -11,8 +11,6 @@ namespace bv::risk {
 
 inline constexpr std::size_t recent_attempts_max = 20;
 
-/// Amounts are converted to US dollars at fixed, rough rates, so that one model serves all currencies. A currency
-/// without such a rate counts in its major unit.
 attempt attempt_of(const assessment& assessed);
 
 void add_attempt(history& earlier, const assessment& assessed);

@@ -1,3 +1,4 @@
+// covers: actors/shared/risk/rules/exchange_rates.cpp
 #include "actors/shared/risk/rules/assess.hpp"
 
 #include <bitvelocity/testing.hpp>
@@ -72,6 +73,7 @@ TEST_CASE("fraud features: they describe the payer's earlier payments, without t
 
 TEST_CASE("fraud features: they are finite and the history is bounded, for any amounts and times") {
   scoring_fixture fixture;
+  fixture.policy.rates = {{"KWD", 1e-6}};
   for (int round = 0; round < 300; ++round) {
     const auto drawn = hash64(std::to_string(round));
     const auto after = std::chrono::minutes{static_cast<std::int64_t>(drawn % 6000) - 3000};
@@ -81,6 +83,55 @@ TEST_CASE("fraud features: they are finite and the history is bounded, for any a
     if (drawn % 3 == 0) mark_failed(fixture.earlier, test::start + after);
     REQUIRE(fixture.earlier.recent.size() <= recent_attempts_max);
   }
+}
+
+TEST_CASE("fraud features: without an exchange rate, the amount features are missing and give no reason") {
+  scoring_fixture fixture;
+  fixture.deploy(1, 0);
+  const models::model::tree blames_missing{{1, 0, 0}, {0, 0, 0}, {5, 0, 0}, {false, false, false}, {0, -1, 1}};
+  fixture.facts.put(std::string(models::deployment_view_name), "default/d/fraud/1",
+                    encode(models::definition{.features = {"log_amount"}, .trees = {blames_missing}}));
+  const auto outcome = fixture.check_out(0h, {7'000'00, "HUF"});
+  for (const auto* name : {"log_amount", "log_amount_over_usual", "log_spent_24h"})
+    CHECK(std::isnan(feature_value(outcome, name)));
+  CHECK(lacked_rate(outcome.assessed));
+  CHECK(outcome.assessed.action == action::review);
+  CHECK(outcome.assessed.reasons.empty());
+
+  const auto in_usd = fixture.check_out(1h, {9'00, "USD"});
+  CHECK(feature_value(in_usd, "log_amount") == doctest::Approx(std::log(10)));
+  CHECK(std::isnan(feature_value(in_usd, "log_spent_24h")));
+  CHECK(std::isnan(feature_value(in_usd, "log_amount_over_usual")));
+  CHECK_FALSE(lacked_rate(in_usd.assessed));
+}
+
+TEST_CASE("fraud features: a policy's rates override the built-in ones, and also convert earlier attempts") {
+  scoring_fixture fixture;
+  fixture.check_out(0h, {7'000'00, "HUF"});
+  fixture.policy.rates = {{"HUF", 350}, {"CLP", 950}, {"VND", 25'000}, {"EUR", 0.9}};
+  double spent = 0;
+  for (const common::money& amount :
+       {common::money{7'000'00, "HUF"}, {19'000, "CLP"}, {500'000, "VND"}, {18'00, "EUR"}}) {
+    const auto outcome = fixture.check_out(1h, amount);
+    spent += 20;
+    CHECK(feature_value(outcome, "log_amount") == doctest::Approx(std::log(21)));
+    CHECK(feature_value(outcome, "log_spent_24h") == doctest::Approx(std::log1p(spent)));
+    CHECK((training_values(outcome.assessed) == outcome.assessed.values));
+  }
+}
+
+TEST_CASE("fraud features: what older nodes counted as dollars without a rate is missing") {
+  scoring_fixture fixture;
+  fixture.policy.rates = {{"HUF", 350}};
+  const history stored{1, test::start, {{.at = test::start, .dollars = 7000}}};
+  fixture.earlier = stored;
+  auto outcome = fixture.check_out(1h, {7'000'00, "HUF"});
+  CHECK(std::isnan(feature_value(outcome, "log_spent_24h")));
+  outcome.assessed.per_dollar = 0;
+  CHECK(std::isnan(training_values(outcome.assessed).front()));
+
+  fixture.earlier = stored;
+  CHECK(feature_value(fixture.check_out(1h, {9'00, "USD"}), "log_spent_24h") == doctest::Approx(std::log(7001)));
 }
 
 TEST_CASE("fraud scoring: the thresholds allow, hold and decline, and only the last two have reasons") {

@@ -29,6 +29,19 @@ TEST_CASE("fraud policy: its ID is a subject, and its thresholds are ordered pro
     fixture.when(wrong).rejected("fraud_policy_invalid", error_kind::invalid);
 }
 
+TEST_CASE("fraud policy: each exchange rate is a positive number for another known currency") {
+  test::scenario<contract> fixture(make_fraud_policy(), "checkout");
+  using rates = std::vector<exchange_rate>;
+  for (const auto& wrong : {rates{{"huf", 350}}, rates{{"HUF", 0}}, rates{{"HUF", 350}, {"HUF", 360}},
+                            rates{{"HUF", std::numeric_limits<double>::quiet_NaN()}}})
+    fixture.when(policy{.model = "fraud", .rates = wrong}).rejected("fraud_policy_invalid", error_kind::invalid);
+  const policy valid{.model = "fraud", .rates = {{"HUF", 350}}};
+  fixture.when(valid).then({enabled{valid}});
+  fixture.facts().put(std::string(runtime::settings_name), std::string(runtime::feature_level_row), "6");
+  fixture.when(policy{.model = "fraud", .rates = {{"CLP", 950}}})
+      .rejected("cluster_upgrading", error_kind::unavailable);
+}
+
 TEST_CASE("fraud policy: scoring cannot start during an upgrade") {
   test::scenario<contract> fixture(make_fraud_policy(), "checkout");
   fixture.facts().put(std::string(runtime::settings_name), std::string(runtime::feature_level_row), "5");

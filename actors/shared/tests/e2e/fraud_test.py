@@ -1,5 +1,7 @@
 # covers: protocols/rpc/local/internal_fields.cpp
 """Fraud scoring on a real node: who sees a score, training on its own records, and what survives a kill and a rebuild."""
+import csv
+import math
 import select
 import shutil
 import socket
@@ -142,6 +144,35 @@ class fraud_test(unittest.TestCase):
         eventually("it is promoted", lambda: status() == [("checkout", "shoes", 1, "noKnownFeature")])
         self.enable()
         self.assertEqual(status(), [("checkout", "fraud", 1, "none")])
+
+    def test_an_amount_without_an_exchange_rate_is_missing_until_the_policy_has_one(self):
+        def buy_lamp(order):
+            self.send("ann", "POST", "/api/cart/items", {"sku": "LAMP-HUF", "quantity": 1})
+            self.send("ann", "POST", "/api/orders", {"orderId": order})
+            self.wait_for(order, "paid")
+            eventually("the cart is unlocked", lambda: not self.send("ann", "GET", "/api/cart")["checkingOut"])
+
+        def without_rate():
+            return self.send("mia", "GET", "/api/bv/fraud/status")["policies"][0]["currenciesWithoutRate"]
+
+        lamp = {"sku": "LAMP-HUF", "name": "Lamp", "category": "home", "price": {"minor": 7000_00, "currency": "HUF"}, "initialStock": 5}
+        self.send("boss", "POST", "/api/catalog/products", lamp)
+        by_amount = {"features": ["log_amount"], "intercept": -4, "weights": [2], "means": [3]}
+        self.send("boss", "POST", "/api/bv/models/amounts/versions", {"definition": by_amount})
+        self.send("boss", "POST", "/api/bv/models/amounts/promote", {"number": 1})
+        self.send("boss", "PUT", POLICY, {"model": "amounts"})
+        self.send("mia", "GET", EXAMPLES)  # waits for the read models
+        buy_lamp("a")
+        self.assertEqual(without_rate(), ["HUF"])
+
+        self.send("boss", "PUT", POLICY, {"model": "amounts", "rates": [{"currency": "HUF", "perDollar": 350}]})
+        self.assertEqual(without_rate(), [])
+        buy_lamp("b")
+        self.assertIsNone(self.send("mia", "GET", EXAMPLES)["items"][0]["values"][0])
+        before, after = csv.DictReader(self.node.bv("model", "examples", "checkout", "--maturity-days", "0").stdout.splitlines())
+        self.assertEqual([before[name] for name in ("log_amount", "log_amount_over_usual", "log_spent_24h")], ["", "", ""])
+        self.assertAlmostEqual(float(after["log_amount"]), math.log(21))
+        self.assertAlmostEqual(float(after["log_spent_24h"]), math.log(21))
 
     def test_a_model_is_trained_on_recorded_features_and_labels_and_then_decides(self):
         def model(*arguments):

@@ -64,6 +64,9 @@ void add_model_commands(subcommand_registry& registry) {
   from_file->add_option("file", options->model_file, "A JSON file from XGBoost's save_model")->required();
   add_model_subject(*from_file, *options);
   add_model_features(*from_file, *options, "The names of the model's columns, in order; default: those in the file");
+  from_file->add_flag("--all-trees", options->all_trees, "Also use the trees after the file's best_iteration");
+  from_file->add_option("--missing", options->missing,
+                        "The value that XGBoost's parameter `missing` had in training; default: NaN");
   from_file->add_option("--note", options->note, note_help);
 
   auto* evaluate = add("evaluate", "Measure how well versions predict the labels of examples", run_model_evaluate);

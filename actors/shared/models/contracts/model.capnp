@@ -15,12 +15,24 @@ struct Tree $Bv.doc("A decision tree. Each list has an element per node, in brea
   outputs @4 :List(Float32) $Bv.doc("The log-odds that a leaf adds. For another node, the mean of its leaves over the training data.");
 }
 
+struct MissingValue { value @0 :Float32; }
+
 struct Definition $Bv.doc("A logistic regression, which has weights and means, or a sum of trees.") {
   features @0 :List(Text) $Bv.minLength(1) $Bv.maxLength(256);
   intercept @1 :Float64 $Bv.doc("The log-odds before weights or trees are added.");
   weights @2 :List(Float64) $Bv.maxLength(256) $Bv.doc("Each feature adds weight * (value - mean) to the log-odds, or nothing if it is missing.");
   means @3 :List(Float64) $Bv.maxLength(256);
   trees @4 :List(Tree) $Bv.maxLength(1000) $Bv.doc("At most 60,000 nodes in all.");
+  missing @5 :MissingValue $Bv.optional $Bv.doc("A feature with this value counts as missing, as with XGBoost's parameter `missing`.");
+}
+
+# What the digest of a definition without `missing` covers, so that the digests from before that field still match.
+struct PlainDefinition {
+  features @0 :List(Text);
+  intercept @1 :Float64;
+  weights @2 :List(Float64);
+  means @3 :List(Float64);
+  trees @4 :List(Tree);
 }
 
 struct Version {

@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <bitvelocity/aggregate.hpp>
 #include <bitvelocity/mutation.hpp>
-#include <bitvelocity/toolkit/encoding.hpp>
 #include <bitvelocity/toolkit/rules.hpp>
 
 #include "actors/models_aggregates.hpp"
@@ -48,7 +47,8 @@ events becoming_current(const state& current, std::uint32_t number, event change
 result<events> decide(const state& current, const add_version& cmd, const context& ctx) {
   BV_TRY(common::require_no_nodes_of_0_2(ctx));
   BV_TRY(check_definition(cmd.definition));
-  const auto hash = to_hex(sha256(encode(cmd.definition)));
+  if (cmd.definition.missing) BV_TRY(common::require_feature_level(ctx, runtime::level_after_0_3));
+  const auto hash = digest_of(cmd.definition);
   if (std::ranges::count(current.versions, hash, &version::digest) > 0) return events{};
   const version added{current.versions.empty() ? 1U : current.versions.back().number + 1,
                       hash,

@@ -12,6 +12,7 @@
 
 #include <algorithm>
 #include <bitvelocity/toolkit/basics.hpp>
+#include <bitvelocity/toolkit/encoding.hpp>
 #include <cmath>
 #include <limits>
 #include <utility>
@@ -93,6 +94,8 @@ result<void> check_definition(const definition& given) {
   if (!is_in_range(given.intercept) || !std::ranges::all_of(given.weights, is_in_range) ||
       !std::ranges::all_of(given.means, is_in_range))
     return invalid_definition("the intercept, weights and means must be within the range of a 32-bit float", "weights");
+  if (given.missing && !is_in_range(given.missing->value))
+    return invalid_definition("the missing value must be a finite number", "missing");
   std::size_t node_count = 0;
   for (const auto& tree : given.trees) node_count += tree.left.size();
   if (given.trees.size() > trees_max || node_count > nodes_max)
@@ -103,6 +106,12 @@ result<void> check_definition(const definition& given) {
     if (const auto depth = checked_depth(given.trees[i], given.features.size()); !depth)
       return invalid_definition(depth.error().message, "trees[" + std::to_string(i) + "]");
   return {};
+}
+
+std::string digest_of(const definition& given) {
+  if (given.missing) return to_hex(sha256(encode(given)));
+  return to_hex(sha256(
+      encode(model::plain_definition{given.features, given.intercept, given.weights, given.means, given.trees})));
 }
 
 result<scorer> scorer::make(definition given) {
@@ -134,13 +143,15 @@ scorer::scorer(definition given) : definition_(std::move(given)) {
 void scorer::gather(const named_features& input, double* values) const {
   const auto count = input.names.size();
   BV_ASSERT(input.values.size() == count, "each feature needs a name and a value");
+  constexpr double absent = std::numeric_limits<double>::quiet_NaN();
+  const float missing = definition_.missing ? definition_.missing->value : std::numeric_limits<float>::quiet_NaN();
   std::size_t position = 0;
   for (const std::string_view name : definition_.features) {
     if (position >= count || input.names[position] != name)
       position = static_cast<std::size_t>(std::ranges::find(input.names, name) - input.names.begin());
     const bool is_present = position < count && std::isfinite(input.values[position]);
-    *values++ = is_present ? std::clamp(input.values[position], -magnitude_max, magnitude_max)
-                           : std::numeric_limits<double>::quiet_NaN();
+    const double value = is_present ? std::clamp(input.values[position], -magnitude_max, magnitude_max) : absent;
+    *values++ = static_cast<float>(value) == missing ? absent : value;
     ++position;
   }
 }

@@ -21,8 +21,11 @@ inline constexpr std::size_t trees_max = 1000, nodes_max = 60'000, tree_depth_ma
 /// Error `model_invalid`, whose context is the faulty field.
 result<void> check_definition(const definition& given);
 
+/// The SHA-256 that identifies a version, in hexadecimal.
+std::string digest_of(const definition& given);
+
 /// The inputs of one score: a name for each value, in any order. A feature is missing if its name is absent or its value
-/// is not finite. Lookup is fastest if the order is the model's.
+/// is not finite or is the definition's `missing`. Lookup is fastest if the order is the model's.
 struct named_features {
   std::span<const std::string_view> names;
   std::span<const double> values;

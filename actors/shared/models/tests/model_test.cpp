@@ -32,6 +32,18 @@ TEST_CASE("model: a new version is not used, and an equal definition is not adde
   CHECK(stored.current == 0);
 }
 
+TEST_CASE("model: a missing value makes another version, and leaves the digests of other definitions unchanged") {
+  model_story story(1);
+  CHECK(story.hash(1) == "edbc9fac16d632958a4d328a9213723e409e2418536b26062dbd3e9a9b89658f");
+  auto with_missing = with_weight(1);
+  with_missing.definition.missing = missing_value{0};
+  story.when(with_missing);
+  CHECK(story.current_state().versions.size() == 2);
+  story.facts().put(std::string(runtime::settings_name), std::string(runtime::feature_level_row), "6");
+  with_missing.definition.missing = missing_value{-1};
+  story.when(with_missing).rejected("cluster_upgrading", error_kind::unavailable);
+}
+
 TEST_CASE("model: an invalid definition is rejected, and the current version stays") {
   model_story story(1);
   story.when(promote{1}).then({promoted{1, story.hash(1)}});

@@ -17,7 +17,7 @@ FEATURES = [f"x{index}" for index in range(20)]
 DIFFERENCE_MAX = 1e-6
 
 
-def make_rows(chance, count):
+def make_rows(chance, count, missing=math.nan):
     """Integers, values that no 32-bit float holds exactly, and missing values. The label depends on interactions."""
     rows, labels = [], []
     for _ in range(count):
@@ -25,7 +25,7 @@ def make_rows(chance, count):
                for index in range(len(FEATURES))]
         log_odds = row[8] * row[9] + (row[0] in (2, 5)) * 2 + math.log1p(row[4]) - 3
         labels.append(int(chance.random() < 1 / (1 + math.exp(-log_odds))))
-        rows.append([math.nan if chance.random() < 0.1 else value for value in row])
+        rows.append([missing if chance.random() < 0.1 else value for value in row])
     return rows, labels
 
 
@@ -44,16 +44,16 @@ class xgboost_test(ModelTest):
     def call(self, function, *arguments):
         self.assertEqual(getattr(self.library, function)(*arguments), 0, self.library.XGBGetLastError())
 
-    def matrix(self, rows):
+    def matrix(self, rows, missing=math.nan):
         handle = c_void_p()
         self.call("XGDMatrixCreateFromMat", floats([value for row in rows for value in row]), c_uint64(len(rows)), c_uint64(len(FEATURES)),
-                  c_float(math.nan), byref(handle))
+                  c_float(missing), byref(handle))
         self.addCleanup(self.library.XGDMatrixFree, handle)
         return handle
 
-    def train(self, rounds, parameters, categorical=False, file="model.json"):
-        rows, labels = make_rows(self.chance, 5000)
-        matrix, booster = self.matrix(rows), c_void_p()
+    def train(self, rounds, parameters, categorical=False, file="model.json", missing=math.nan):
+        rows, labels = make_rows(self.chance, 5000, missing)
+        matrix, booster = self.matrix(rows, missing), c_void_p()
         self.call("XGDMatrixSetFloatInfo", matrix, b"label", floats(labels), c_uint64(len(labels)))
         if categorical:
             types = (c_char_p * len(FEATURES))(b"c", *[b"q"] * (len(FEATURES) - 1))
@@ -67,9 +67,9 @@ class xgboost_test(ModelTest):
         self.call("XGBoosterSaveModel", booster, bytes(self.folder / file))
         return booster, self.folder / file
 
-    def predict(self, booster, rows):
+    def predict(self, booster, rows, missing=math.nan):
         count, scores = c_uint64(), ctypes.POINTER(c_float)()
-        self.call("XGBoosterPredict", booster, self.matrix(rows), 0, 0, 0, byref(count), byref(scores))
+        self.call("XGBoosterPredict", booster, self.matrix(rows, missing), 0, 0, 0, byref(count), byref(scores))
         return scores[:count.value]
 
     def rows_at_thresholds(self, file):
@@ -98,6 +98,31 @@ class xgboost_test(ModelTest):
                 difference = max(abs(ours - theirs) for ours, theirs in pairs)
                 print(f"{name}: the largest difference in {len(rows)} scores is {difference:.1e}")
                 self.assertLessEqual(difference, DIFFERENCE_MAX)
+
+    def assert_import_agrees(self, file, options, booster, missing=math.nan):
+        version = self.objects("import", "trees", file, "--features", ",".join(FEATURES), *options)[0]["version"]
+        rows, labels = make_rows(self.chance, 1500, missing)
+        table = self.write_table("rows.csv", [*FEATURES, "fraud"], [[*row, label] for row, label in zip(rows, labels)])
+        pairs = zip(self.scores("trees", version, table), self.predict(booster, rows, missing), strict=True)
+        self.assertLessEqual(max(abs(ours - theirs) for ours, theirs in pairs), DIFFERENCE_MAX)
+
+    def test_early_stopping_ends_at_the_best_iteration(self):
+        for parallel_trees in (1, 3):
+            with self.subTest(parallel_trees=parallel_trees):
+                booster, file = self.train(12, {"num_parallel_tree": parallel_trees, "subsample": 0.6})
+                self.call("XGBoosterSetAttr", booster, b"best_iteration", b"4")
+                self.call("XGBoosterSaveModel", booster, bytes(file))
+                until_best = c_void_p()
+                self.call("XGBoosterSlice", booster, 0, 5, 1, byref(until_best))
+                self.addCleanup(self.library.XGBoosterFree, until_best)
+                self.assert_import_agrees(file, [], until_best)
+                self.assert_import_agrees(file, ["--all-trees"], booster)
+
+    def test_another_missing_value_gives_the_same_scores(self):
+        for missing in (0, -999.9):
+            with self.subTest(missing=missing):
+                booster, file = self.train(20, {}, missing=missing)
+                self.assert_import_agrees(file, ["--missing", missing], booster, missing)
 
     def test_what_is_not_supported_is_named(self):
         cases = [("dart", {"parameters": {"booster": "dart", "rate_drop": 0.5}}),

@@ -4,7 +4,6 @@
 #include <bitvelocity/command.hpp>
 #include <bitvelocity/toolkit/contract.hpp>
 #include <bitvelocity/toolkit/csv.hpp>
-#include <bitvelocity/toolkit/encoding.hpp>
 #include <boost/json.hpp>
 #include <cmath>
 #include <filesystem>
@@ -100,7 +99,7 @@ result<void> add_model_version(const remote_model& remote, const models::definit
   }
   BV_TRY(remote.send(bv_model::add_version{definition, remote.options.note}));
   BV_ASSIGN(const auto stored, remote.read());
-  const auto added = std::ranges::find(stored.versions, to_hex(sha256(encode(definition))), &bv_model::version::digest);
+  const auto added = std::ranges::find(stored.versions, models::digest_of(definition), &bv_model::version::digest);
   if (added == stored.versions.end())
     return failure(error_kind::conflict, "model_version_unknown", "newer versions have already replaced this one");
   report["model"] = remote.options.name;
@@ -167,15 +166,16 @@ result<void> run_model_train(rpc::node_client& node, const model_options& option
 
 result<void> run_model_import(rpc::node_client& node, const model_options& options, const client_manner& how) {
   BV_ASSIGN(auto text, read_text_file(options.model_file, model_file_bytes_max));
-  auto imported = training::import_xgboost(std::move(text), options.features);
+  auto imported = training::import_xgboost(std::move(text), options.features, {options.all_trees, options.missing});
   if (!imported) {
     auto& place = imported.error().context;
     place = options.model_file + (place.empty() ? "" : ": ") + place;
     return failure(imported.error());
   }
   const auto& definition = imported->definition;
-  if (imported->has_trees_after_best)
-    how.remark("the trees after best_iteration are used too; to leave them out, save booster[:best_iteration + 1]");
+  if (imported->omitted_trees > 0)
+    how.remark(std::to_string(imported->omitted_trees) +
+               " trees after best_iteration are omitted; --all-trees keeps them");
   return add_model_version({node, options, how}, definition, std::to_string(definition.trees.size()) + " trees",
                            {{"trees", definition.trees.size()}, {"features", definition.features.size()}});
 }

@@ -2,6 +2,7 @@
 
 #include <bitvelocity/command.hpp>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -21,6 +22,8 @@ struct model_options {
 
   double l2 = 1;
   std::string model_file;
+  bool all_trees = false;
+  std::optional<float> missing;
   std::vector<std::uint32_t> versions;  ///< to evaluate; empty: those in use, or else the newest
   double threshold = 0.5;
   std::string scores_file;

@@ -198,9 +198,23 @@ result<std::vector<std::string>> feature_names(const json_node& learner, std::ve
   return names;
 }
 
+/// The number of trees up to and including the best iteration, which early stopping records. Otherwise all.
+result<std::size_t> trees_until_best(const json_node& learner, std::size_t tree_count) {
+  const auto recorded = parameter_at(learner, {"attributes", "best_iteration"});
+  if (recorded.empty()) return tree_count;
+  const double best = parse_parameter(recorded).value_or(-1);
+  const double parallel =
+      number_at(learner, {"gradient_booster", "model", "gbtree_model_param", "num_parallel_tree"}, 1);
+  const double count = (best + 1) * parallel;
+  if (!is_index_below(best, tree_count) || !is_index_below(count - 1, tree_count))
+    return invalid_model("best_iteration is '" + recorded + "', which is no iteration of the model; pass --all-trees");
+  return static_cast<std::size_t>(count);
+}
+
 }  // namespace
 
-result<imported_model> import_xgboost(std::string json, const std::vector<std::string>& features) {
+result<imported_model> import_xgboost(std::string json, const std::vector<std::string>& features,
+                                      const import_options& options) {
   replace_special_numbers(json);
   const auto tape = schema::json_tape::parse(json);
   if (!tape)
@@ -217,7 +231,15 @@ result<imported_model> import_xgboost(std::string json, const std::vector<std::s
   definition.intercept = -std::log(1.0F / base_score - 1.0F);  // in 32 bits, as in XGBoost
 
   const auto& ensemble = member_at(learner, {"gradient_booster", "model"});
-  for (const auto& source : schema::children_of(member_at(ensemble, {"trees"}))) {
+  const auto& trees = member_at(ensemble, {"trees"});
+  const std::size_t tree_count = trees.children;
+  if (tree_count == 0 || number_at(ensemble, {"gbtree_model_param", "num_trees"}, 0) != static_cast<float>(tree_count))
+    return invalid_model("the model has no trees, or not as many as num_trees says");
+  BV_ASSIGN(const auto used_count,
+            options.all_trees ? result<std::size_t>(tree_count) : trees_until_best(learner, tree_count));
+  imported.omitted_trees = tree_count - used_count;
+  for (const auto& source : schema::children_of(trees)) {
+    if (definition.trees.size() == used_count) break;
     auto tree = convert_tree(source, definition.features.size());
     if (!tree) {
       tree.error().context = "trees[" + std::to_string(definition.trees.size()) + "]";
@@ -225,14 +247,9 @@ result<imported_model> import_xgboost(std::string json, const std::vector<std::s
     }
     definition.trees.push_back(std::move(*tree));
   }
-  const auto tree_count = static_cast<float>(definition.trees.size());
-  if (definition.trees.empty() || number_at(ensemble, {"gbtree_model_param", "num_trees"}, 0) != tree_count)
-    return invalid_model("the model has no trees, or not as many as num_trees says");
+  if (options.missing && !std::isnan(*options.missing))
+    definition.missing = models::model::missing_value{*options.missing};
   BV_TRY(models::check_definition(definition));
-
-  const float best_rounds = number_at(learner, {"attributes", "best_iteration"}, tree_count) + 1;
-  imported.has_trees_after_best =
-      best_rounds * number_at(ensemble, {"gbtree_model_param", "num_parallel_tree"}, 1) < tree_count;
   return imported;
 }
 

@@ -46,7 +46,7 @@ TEST_CASE("xgboost: the nodes in use are imported, with their expected outputs")
   CHECK(imported.definition.trees[1].outputs.front() == 0.5F);
   CHECK(imported.definition.intercept == doctest::Approx(std::log(0.25)));
   CHECK(imported.definition.features.back() == "b");
-  CHECK_FALSE(imported.has_trees_after_best);
+  CHECK(imported.omitted_trees == 0);
 }
 
 TEST_CASE("xgboost: the forms of other versions are read") {
@@ -54,7 +54,31 @@ TEST_CASE("xgboost: the forms of other versions are read") {
   CHECK((import_xgboost(edited_model(R"("2E-1")", R"("[2E-1]")"), {}).value().definition == usual));
   CHECK((import_xgboost(edited_model(R"(["a","b"])", "[]"), usual.features).value().definition == usual));
   CHECK(import_xgboost(edited_model("[1E-1", "[-Infinity"), {}).value().definition.trees[0].thresholds[0] < -3e38);
-  CHECK(import_xgboost(edited_model(R"("note")", R"("best_iteration":"0","note")"), {}).value().has_trees_after_best);
+}
+
+TEST_CASE("xgboost: the trees after the best iteration are omitted, unless all are asked for") {
+  const auto stopped = edited_model(R"("note")", R"("best_iteration":"0","note")");
+  const auto imported = import_xgboost(stopped, {}).value();
+  CHECK(imported.definition.trees.size() == 1);
+  CHECK(imported.omitted_trees == 1);
+  CHECK(import_xgboost(stopped, {}, {.all_trees = true}).value().definition.trees.size() == 2);
+  expect_import_error(R"("note")", R"("best_iteration":"2","note")", "model_invalid", "--all-trees");
+  expect_import_error(R"("note")", R"("best_iteration":"x","note")", "model_invalid", "--all-trees");
+}
+
+TEST_CASE("xgboost: the value that stood for a missing one in training takes the default direction") {
+  const std::vector<std::string_view> names{"a", "b"};
+  const auto score = [&](const import_options& options, double value) {
+    const std::vector<double> values{1, value};
+    return models::scorer::make(import_xgboost(saved_model, {}, options).value().definition)
+        .value()
+        .score({names, values});
+  };
+  const double absent = score({}, std::nan(""));
+  CHECK(score({}, 7) > absent);
+  CHECK(score({.missing = 7}, 7) == absent);
+  CHECK(score({.missing = 7}, 8) > absent);
+  CHECK_FALSE(import_xgboost(saved_model, {}, {.missing = std::nanf("")}).value().definition.missing.has_value());
 }
 
 TEST_CASE("xgboost: given names must agree with those in the file") {

@@ -78,6 +78,17 @@ fetch_duckdb() {
   echo "micromamba is missing or could not install DuckDB: the tests that need it are skipped" >&2
 }
 
+# fetch_rabbitmq_4: the second broker of the group `brokers`, in build-rabbitmq4. Debian 12 has only version 3.
+fetch_rabbitmq_4() {
+  [ -x build-rabbitmq4/lib/rabbitmq/sbin/rabbitmq-server ] && return 0
+  if ! command -v micromamba >/dev/null; then
+    echo "micromamba is missing: the tests with RabbitMQ 4 are skipped. To run them, put micromamba in PATH" \
+      "(https://mamba.readthedocs.io/en/latest/installation/micromamba-installation.html) and repeat this command" >&2
+  elif ! timeout 600 micromamba create -y -q -p "$PWD/build-rabbitmq4" -c conda-forge rabbitmq-server=4.2.5 >/dev/null; then
+    echo "micromamba could not install rabbitmq-server from conda-forge: the tests with RabbitMQ 4 are skipped" >&2
+  fi
+}
+
 # fetch_k6: the load generator of tools/load, in build-k6.
 fetch_k6() {
   if command -v k6 >/dev/null || [ -x build-k6/bin/k6 ]; then return 0; fi

@@ -12,6 +12,9 @@ namespace {
 constexpr std::size_t read_size_bytes = std::size_t{64} << 10;
 constexpr int reads_per_transfer_max = 16;
 constexpr std::chrono::seconds close_time_max{1};
+/// From this major version on, quorum queues limit deliveries by default, and -1 means no limit.
+constexpr std::uint32_t delivery_limit_version = 4;
+constexpr std::string_view delivery_limit_argument = "x-delivery-limit";
 
 error close_error(const broker_method& close) {
   error reason{error_kind::unavailable, "amqp_connection_lost", config::printable(close.text)};
@@ -49,7 +52,7 @@ result<std::unique_ptr<connection>> connection::open(broker& target, const std::
       keep(with_address(socket.error(), to_text(address)));
       continue;
     }
-    auto opened = std::make_unique<connection>(target.config, to_text(address), std::move(*socket), waiter);
+    auto opened = std::make_unique<connection>(target, to_text(address), std::move(*socket), waiter);
     const auto logged_in = opened->log_in(name, password);
     if (logged_in) {
       target.working_address = index;
@@ -60,9 +63,9 @@ result<std::unique_ptr<connection>> connection::open(broker& target, const std::
   return failure(std::move(problem));
 }
 
-connection::connection(const settings& config, std::string address, std::unique_ptr<broker_socket> socket,
-                       const poller& waiter)
-    : config_(config),
+connection::connection(broker& target, std::string address, std::unique_ptr<broker_socket> socket, const poller& waiter)
+    : broker_(target),
+      config_(target.config),
       address_(std::move(address)),
       socket_(std::move(socket)),
       waiter_(waiter),
@@ -105,7 +108,8 @@ result<broker_method> connection::await(amqp_method_number_t response) {
 
 result<void> connection::log_in(const std::string& name, const std::string& password) {
   output_.protocol_header();
-  BV_TRY(await(AMQP_CONNECTION_START_METHOD));
+  BV_ASSIGN(const auto greeting, await(AMQP_CONNECTION_START_METHOD));
+  major_version_ = greeting.number;
 
   // RabbitMQ sends these notifications only to clients that ask for them.
   field_table capabilities, client;
@@ -169,9 +173,34 @@ result<void> connection::declare(const topology& wanted) {
   return {};
 }
 
+/// A queue's arguments cannot change. One that was declared by version 0.3, or on RabbitMQ 3, is used as it is.
 result<void> connection::declare_queue(const queue_declaration& queue, bool nowait) {
+  if (limited_queues_.contains(queue.name)) {
+    // If it has been deleted, this fails, and the next connection creates it without a limit.
+    const amqp_queue_declare_t fields{.queue = as_amqp(queue.name), .passive = 1, .nowait = nowait};
+    return send_declaration(AMQP_QUEUE_DECLARE_METHOD, fields, AMQP_QUEUE_DECLARE_OK_METHOD);
+  }
+  const bool lifts_delivery_limit = queue.unlimited_deliveries && major_version_ >= delivery_limit_version;
+  auto declared = send_queue_declaration(queue, lifts_delivery_limit, nowait);
+  if (declared || !lifts_delivery_limit || declared.error().code != "amqp_precondition_failed" ||
+      declared.error().message.find(delivery_limit_argument) == std::string::npos)
+    return declared;
+  // The broker has closed only the channel.
+  open_ = true;
+  amqp_channel_close_ok_t closed{};
+  std::ignore = output_.method(AMQP_CHANNEL_CLOSE_OK_METHOD, &closed);
+  BV_TRY(call(AMQP_CHANNEL_OPEN_METHOD, amqp_channel_open_t{}, AMQP_CHANNEL_OPEN_OK_METHOD));
+  BV_TRY(send_queue_declaration(queue, /*lifts_delivery_limit=*/false, nowait));
+  limited_queues_.insert(queue.name);
+  broker_.warn_of_delivery_limit(queue.name);
+  return {};
+}
+
+result<void> connection::send_queue_declaration(const queue_declaration& queue, bool lifts_delivery_limit,
+                                                bool nowait) {
   field_table arguments;
   arguments.text("x-queue-type", "quorum");
+  if (lifts_delivery_limit) arguments.number(delivery_limit_argument, -1);
   // With the default overflow behaviour, RabbitMQ silently falls back to at-most-once.
   if (!queue.dead_letter_exchange.empty())
     arguments.text("x-dead-letter-exchange", queue.dead_letter_exchange)
@@ -282,9 +311,10 @@ error publish_error(const broker_method& method, const std::string& exchange) {
   if (method.id == AMQP_BASIC_RETURN_METHOD)
     return {error_kind::unavailable, "amqp_unroutable",
             "no queue is bound to the exchange " + config::quoted(exchange) + " for the routing key " +
-                config::quoted(method.routing_key)};
+                config::quoted(method.routing_key) + "; bind one"};
   return {error_kind::unavailable, "amqp_publish_rejected",
-          "a queue of the exchange " + config::quoted(exchange) + " has rejected a message: it is full or unavailable"};
+          "a queue of the exchange " + config::quoted(exchange) +
+              " has rejected a message, because it is full or unavailable; consume its messages, or raise its limit"};
 }
 
 }  // namespace bv::amqp

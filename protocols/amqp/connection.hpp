@@ -2,6 +2,7 @@
 
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -19,11 +20,12 @@ class connection {
  public:
   /// Tries each broker once. `name` appears in the broker's list of connections. Also error `secret_unavailable`.
   static result<std::unique_ptr<connection>> open(broker& target, const std::string& name, const poller& waiter);
-  connection(const settings& config, std::string address, std::unique_ptr<broker_socket> socket, const poller& waiter);
+  connection(broker& target, std::string address, std::unique_ptr<broker_socket> socket, const poller& waiter);
   /// Closes it with a handshake if it is healthy and has nothing left to send, which takes at most a second.
   ~connection();
 
-  // These wait for the broker's responses, unless the poller is stopped.
+  // These wait for the broker's responses, unless the poller is stopped. declare() must be the first: it may replace
+  // the channel.
   result<void> declare(const topology& wanted);
   result<void> enable_confirms();
   result<void> consume(const std::string& queue, std::uint16_t prefetch);
@@ -46,9 +48,10 @@ class connection {
 
  private:
   result<void> log_in(const std::string& name, const std::string& password);
-  /// With `nowait`, the broker does not respond to these three.
+  /// With `nowait`, the broker does not respond to these four.
   result<void> create(const topology& wanted, bool nowait);
   result<void> declare_queue(const queue_declaration& queue, bool nowait);
+  result<void> send_queue_declaration(const queue_declaration& queue, bool lifts_delivery_limit, bool nowait);
   template <class Fields>
   result<void> send_declaration(amqp_method_number_t method, Fields fields, amqp_method_number_t response);
   template <class Fields>
@@ -59,6 +62,7 @@ class connection {
   result<void> receive();
   result<void> handle(broker_method method);
 
+  broker& broker_;
   const settings& config_;
   const std::string address_;
   const std::unique_ptr<broker_socket> socket_;
@@ -68,6 +72,8 @@ class connection {
   std::vector<char> read_buffer_;
   std::vector<broker_method> received_;
   std::optional<error> blocked_;
+  std::uint32_t major_version_ = 0;          ///< of the broker
+  std::set<std::string> limited_queues_;     ///< they should have unlimited deliveries, but exist without that argument
   instant next_heartbeat_ = instant::max();  ///< none before the interval is agreed
   instant last_received_;
   bool reading_ = true, open_ = false;

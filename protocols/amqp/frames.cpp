@@ -1,6 +1,8 @@
 #include "protocols/amqp/frames.hpp"
 
 #include <algorithm>
+#include <charconv>
+#include <span>
 #include <utility>
 
 namespace bv::amqp {
@@ -48,6 +50,18 @@ void copy_confirm(const void* decoded, broker_method& method) {
   method.multiple = fields.multiple != 0;
 }
 
+/// 0 if the broker names none.
+std::uint32_t major_version_of(const amqp_table_t& server_properties) {
+  std::uint32_t major = 0;
+  for (const auto& [name, field] :
+       std::span(server_properties.entries, static_cast<std::size_t>(server_properties.num_entries))) {
+    if (as_view(name) != "version" || field.kind != AMQP_FIELD_KIND_UTF8) continue;
+    const auto version = as_view(field.value.bytes);
+    std::from_chars(version.data(), version.data() + version.size(), major);
+  }
+  return major;
+}
+
 broker_method copy_method(amqp_method_number_t id, const void* decoded) {
   broker_method method{.id = id};
   switch (id) {
@@ -63,6 +77,9 @@ broker_method copy_method(amqp_method_number_t id, const void* decoded) {
       break;
     case AMQP_CHANNEL_CLOSE_METHOD: copy_reply<amqp_channel_close_t>(decoded, method); break;
     case AMQP_CONNECTION_CLOSE_METHOD: copy_reply<amqp_connection_close_t>(decoded, method); break;
+    case AMQP_CONNECTION_START_METHOD:
+      method.number = major_version_of(static_cast<const amqp_connection_start_t*>(decoded)->server_properties);
+      break;
     case AMQP_CONNECTION_TUNE_METHOD:
       method.number = static_cast<const amqp_connection_tune_t*>(decoded)->frame_max;
       break;

@@ -71,7 +71,7 @@ struct broker_method {
   amqp_method_number_t id = 0;
   std::uint64_t tag = 0;     ///< deliver, ack, nack
   bool multiple = false;     ///< ack, nack
-  std::uint32_t number = 0;  ///< close, return: the reply code; tune: the largest frame
+  std::uint32_t number = 0;  ///< close, return: the reply code; tune: the largest frame; start: the major version
   std::string text = {};     ///< close, return: the reply text; blocked: the reason
   std::string exchange = {}, routing_key = {};
   std::string properties = {};  ///< encoded, so that invalid ones affect only their message

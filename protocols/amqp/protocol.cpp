@@ -14,11 +14,7 @@ namespace {
 class amqp_service final : public edge::service {
  public:
   explicit amqp_service(const edge::environment& environment)
-      : broker_(std::make_shared<broker>(environment.config,
-                                         [warn = environment.warn](const error& problem) {
-                                           warn("cannot read the broker's password", {{"why", problem.message}});
-                                         })),
-        is_passive_(environment.is_passive) {}
+      : broker_(std::make_shared<broker>(environment)), is_passive_(environment.is_passive) {}
 
   result<void> equip(edge::node_behind& node, edge::door_options&) override {
     for (const auto& entry : broker_->config.sinks)

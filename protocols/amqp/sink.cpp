@@ -104,7 +104,9 @@ class publisher final : public connector::sink {
   void handle(const broker_method& method) {
     if (method.id == AMQP_BASIC_RETURN_METHOD) handle_return(method);
     if (method.id == AMQP_BASIC_NACK_METHOD) {
-      note_refusal(publish_error(method, settings_.exchange));
+      auto problem = publish_error(method, settings_.exchange);
+      problem.message += ". Until then, delivery to all queues of this connector waits";
+      note_refusal(std::move(problem));
       window_.confirm(method.tag, method.multiple, [](const unconfirmed&) {});
     }
     if (method.id == AMQP_BASIC_ACK_METHOD)
@@ -119,6 +121,7 @@ class publisher final : public connector::sink {
   /// The broker returns an unroutable message without its tag, and then confirms it like any other.
   void handle_return(const broker_method& method) {
     auto problem = publish_error(method, settings_.exchange);
+    problem.message += R"(, or set unroutable = "discard" to skip the events that no queue wants)";
     const auto* const properties = pool_.properties(method.properties);
     const bool has_id = properties && (properties->_flags & AMQP_BASIC_MESSAGE_ID_FLAG) != 0;
     auto* const message = window_.find([&](const unconfirmed& candidate) {

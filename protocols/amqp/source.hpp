@@ -29,7 +29,7 @@ class source {
  private:
   class session;
   void run();
-  void report(const std::optional<error>& blocked = {});
+  void report(const std::optional<error>& dead_letter_problem = {});
 
   const std::shared_ptr<broker> broker_;
   const std::string name_, id_;

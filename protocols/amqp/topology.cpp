@@ -12,7 +12,7 @@ void add_partner_queue(topology& made, const sink_settings& sink) {
   const auto rejected = queue + ".rejected", first = queue + ".rejected.first", redeliver = queue + ".redeliver",
              dead = queue + ".dead";
   made.exchanges.insert(made.exchanges.end(), {{first, "fanout"}, {rejected, "direct", first}, {redeliver, "fanout"}});
-  made.queues = {{.name = queue, .dead_letter_exchange = rejected}, {.name = dead}};
+  made.queues = {{.name = queue, .dead_letter_exchange = rejected}, {.name = dead, .unlimited_deliveries = true}};
   made.bindings = {{redeliver, "", queue}};
 
   const auto retry_prefix = queue + ".retry.";
@@ -41,12 +41,13 @@ topology topology_of(const sink_settings& sink) {
 topology topology_of(const source_settings& source) {
   const auto dead_letters = dead_letter_exchange(source), dead = source.queue + ".dead";
   if (!source.declare) return {.exchanges = {{dead_letters}}};
-  // From version 4.0 on, RabbitMQ drops a message after 20 deliveries unless its queue has a dead-letter exchange.
+  // If a policy limits deliveries, the dead-letter exchange keeps the broker from dropping a message.
   topology made{.exchanges = {{dead_letters, "fanout"}},
                 .queues = {{.name = source.queue,
                             .dead_letter_exchange = dead_letters,
-                            .single_active_consumer = source.single_active_consumer},
-                           {.name = dead}},
+                            .single_active_consumer = source.single_active_consumer,
+                            .unlimited_deliveries = true},
+                           {.name = dead, .unlimited_deliveries = true}},
                 .bindings = {{dead_letters, "", dead}}};
   if (source.exchange.empty()) return made;
   made.exchanges.push_back({source.exchange, "topic"});

@@ -29,6 +29,7 @@ struct queue_declaration {
   std::string dead_letter_exchange = {}, dead_letter_key = {};
   std::int64_t message_ttl_ms = 0;  ///< 0: none
   bool single_active_consumer = false;
+  bool unlimited_deliveries = false;  ///< otherwise RabbitMQ 4 removes a message that is requeued more than 20 times
 };
 
 struct binding {

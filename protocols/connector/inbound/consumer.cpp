@@ -164,6 +164,10 @@ void consumer::dead_letter_stored(position stored) {
 
 void consumer::confirm(position acknowledged) { state_->offsets.confirm(acknowledged); }
 
+std::vector<std::int64_t> consumer::take_finished(partition_id partition) {
+  return state_->offsets.take_finished(partition);
+}
+
 void consumer::revoke(partition_id partition) {
   state_->offsets.revoke(partition);
   for (const auto& dropped : state_->sender.revoke(partition)) state_->held_size_bytes -= size_bytes_of(dropped);

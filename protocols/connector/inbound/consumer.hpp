@@ -85,6 +85,9 @@ class consumer {
   void dead_letter_stored(position stored);
   /// The broker will not deliver this record or earlier ones of its partition again. Only this frees room.
   void confirm(position acknowledged);
+  /// For a broker that takes acknowledgements of single records: forgets the finished records that are behind an
+  /// unfinished one, and returns their offsets. The adapter must acknowledge each.
+  std::vector<std::int64_t> take_finished(partition_id partition);
 
   /// Forgets a partition that is no longer assigned, or whose connection is lost. Commands that have been sent may
   /// still be committed; their redelivery is recognized.

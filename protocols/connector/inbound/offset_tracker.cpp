@@ -36,6 +36,19 @@ std::vector<position> offset_tracker::take_advanced() {
   return advanced;
 }
 
+std::vector<std::int64_t> offset_tracker::take_finished(partition_id partition) {
+  std::vector<std::int64_t> taken;
+  const auto found = partitions_.find(partition);
+  if (found == partitions_.end()) return taken;
+  auto& slots = found->second.slots;
+  const auto unreported = slots.begin() + static_cast<std::ptrdiff_t>(found->second.reported);
+  for (auto entry = unreported; entry != slots.end(); ++entry)
+    if (entry->finished) taken.push_back(entry->offset);
+  slots.erase(std::remove_if(unreported, slots.end(), [](const slot& entry) { return entry.finished; }), slots.end());
+  unconfirmed_ -= taken.size();
+  return taken;
+}
+
 void offset_tracker::confirm(position at) {
   const auto found = partitions_.find(at.partition);
   if (found == partitions_.end()) return;

@@ -22,6 +22,8 @@ class offset_tracker {
   bool finish(position at);
   /// The positions that have advanced since the last call.
   std::vector<position> take_advanced();
+  /// Forgets the finished records that take_advanced() has not covered, and returns their offsets.
+  std::vector<std::int64_t> take_finished(partition_id partition);
   /// Forgets the finished records up to this one.
   void confirm(position at);
   void revoke(partition_id partition);

@@ -1,7 +1,9 @@
 """The AMQP connectors of a real node, against RabbitMQ and the client pika. All cases share one broker."""
 # covers: protocols/amqp/connection.cpp protocols/amqp/protocol.cpp protocols/amqp/sink.cpp protocols/amqp/socket.cpp protocols/amqp/source.cpp
+# covers: protocols/connector/node/erasure_report.cpp
 import contextlib
 import json
+import re
 import signal
 import socket
 import subprocess
@@ -9,96 +11,19 @@ import time
 import unittest
 from itertools import islice
 from pathlib import Path
-from typing import Any
 
-import pika
-from bv_node import ROOT, Node, binary, eventually, suspend, temporary_folder
-from fault_rounds import PRINCIPAL, cart_commands, cart_events, make_events
+from amqp_case import ADD_ITEM, AmqpCase
+from bv_node import ROOT, binary, eventually, suspend, temporary_folder
+from checked import Browser, Checked
+from fault_rounds import cart_commands, cart_events, make_events
 from ports import free_ports
-from rabbitmq import PASSWORD, USER, RabbitMq, message_count, take
+from rabbitmq import PASSWORD, USER, message_count, take
 from span_collector import SpanCollector, new_trace
 
-ADD_ITEM = json.dumps({"entity": "cart/ada", "command": "addItem", "payload": {"sku": "MUG-1"}}).encode()
 TRACE_ID = "4bf92f3577b34da6a3ce929d0e0e4736"
 
 
-def issue_certificates(folder: Path) -> None:
-    """The broker's certificate is valid for the address 127.0.0.1, and for no name."""
-    def issue(name: str, *options: str) -> None:
-        subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-subj", f"/CN={name}",
-                        "-keyout", f"{name}.key", "-out", f"{name}.crt", *options], cwd=folder, check=True, capture_output=True)
-    signed = ("-CA", "ca.crt", "-CAkey", "ca.key", "-addext", "basicConstraints=CA:FALSE")
-    issue("ca")
-    issue("other-ca")
-    issue("broker", *signed, "-addext", "subjectAltName=IP:127.0.0.1")
-    issue("client", *signed)
-
-
-class connectors_test(unittest.TestCase):
-    broker: RabbitMq
-    folder: Path
-
-    @classmethod
-    def setUpClass(cls) -> None:
-        cls.folder = Path(cls.enterClassContext(temporary_folder()))
-        issue_certificates(cls.folder)
-        cls.broker = cls.enterClassContext(contextlib.closing(RabbitMq(cls.folder / "broker", cls.folder)))
-        cls.broker.start()
-
-    def setUp(self) -> None:
-        self.name = self.id().rpartition(".")[2]  # of this case's exchange and queue
-        self.inbox = self.name + ".in"
-        self.channel = self.enterContext(self.broker.channel())
-        self.password_file = self.folder / f"{self.name}.password"
-        self.password_file.write_text(PASSWORD)
-
-    def outgoing(self, keys: str | None = None, name: str = "out") -> str:
-        return f"[amqp.out.{name}]\nevents = ['cart']\nexchange = '{self.name}'\n" + (f"queue = '{self.name}'\n" if keys is None else keys + "\n")
-
-    def incoming(self, keys: str = "") -> str:
-        return f"[amqp.in.in]\nqueue = '{self.inbox}'\n{PRINCIPAL}{keys}\n"
-
-    def start(self, tables: str, **keys: Any) -> Node:
-        keys = {"brokers": [self.broker.address], "username": USER, "password": f"file:{self.password_file}"} | keys
-        return self.start_with("[amqp]\n" + "".join(f"{key} = {json.dumps(value)}\n" for key, value in keys.items()) + tables)
-
-    def start_with(self, config: str, **settings: str) -> Node:
-        folder = Path(self.enterContext(temporary_folder()))
-        (folder / "node.toml").write_text(config)
-        self.node = Node(folder, {"BV_CLUSTER_SHARDS": "2", **settings}, config=folder / "node.toml")
-        self.addCleanup(self.node.close)
-        return self.node.start()
-
-    def state(self, name: str) -> dict[str, Any]:
-        return next((item for item in self.node.request("GET", "/api/bv/connectors").json["items"] if item["id"] == f"amqp.{name}"), {})
-
-    def await_problem(self, name: str, code: str, detail: str = "") -> None:
-        try:
-            eventually(f"{name} reports {code}", lambda: code in (problem := str(self.state(name).get("problem"))) and detail in problem)
-        except AssertionError as failure:
-            raise AssertionError(f"{failure}: {self.state(name)}") from None
-
-    def await_recovery(self, name: str) -> None:
-        eventually(f"{name} has recovered", lambda: self.state(name).get("status") == "active", 60)
-
-    def await_consumers(self, count: int) -> None:
-        eventually(f"the queue has {count} consumers", lambda: self.broker.queue_sizes(self.inbox).get("consumers") == count)
-
-    def add_item(self, user: str = "ada", headers: dict[str, str] | None = None) -> None:
-        self.assertTrue(self.node.request("POST", "/api/cart/items", {"sku": "MUG-1"}, user, headers=headers).ok)
-
-    def send(self, body: bytes, **properties: Any) -> None:
-        self.channel.basic_publish("", self.inbox, body, pika.BasicProperties(**properties))
-
-    def await_events(self, count: int) -> None:
-        eventually("every message is acknowledged", lambda: self.broker.queue_sizes(self.inbox)["messages"] == 0)
-        self.assertEqual(eventually("the commands are applied", lambda: (found := len(list(cart_events(self.node)))) >= count and found), count)
-
-    def bind_queue(self, key: str = "#", **arguments: Any) -> None:
-        self.channel.exchange_declare(self.name, "topic", durable=True)
-        self.channel.queue_declare(self.name, durable=True, arguments=arguments)
-        self.channel.queue_bind(self.name, self.name, key)
-
+class connectors_test(AmqpCase):
     def test_a_trace_passes_from_a_consumed_message_to_a_published_one(self) -> None:
         collector, trace = self.enterContext(contextlib.closing(SpanCollector())), new_trace()
         self.start(self.outgoing() + self.incoming() + collector.table)
@@ -168,10 +93,22 @@ class connectors_test(unittest.TestCase):
         self.assertEqual(json.loads(body)["line"]["sku"], "MUG-1")
         eventually("both events count as delivered", lambda: self.state("out")["delivered"] == 2)
 
+    def test_the_first_example_of_the_manual_serves_a_queue_that_binds_one_event_type(self) -> None:
+        example = re.findall(r"```toml\n(.*?)```", (ROOT / "docs/api/amqp.md").read_text(), re.S)[0]
+        self.bind_queue("ecommerce.order.paid.v1")
+        node = self.start(example.replace("shop.events", self.name))
+        for number in range(20):
+            self.add_item(f"user-{number}")
+            self.assertTrue(node.request("POST", "/api/orders", {}, f"user-{number}").ok)
+        paid = take(self.broker, self.name, 20)
+        self.assertEqual(len({json.loads(body)["partitionKey"] for _, _, body in paid}), 20)
+        self.assertIsNone(node.log_line("a connector is failing"))
+
     def test_an_unroutable_event_waits_for_a_binding(self) -> None:
         self.start(self.outgoing(""))
         self.add_item()
         self.await_problem("out", "amqp_unroutable", "ecommerce.cart.")
+        self.assertIn('unroutable = "discard"', self.state("out")["problem"]["message"])
         self.bind_queue()
         take(self.broker, self.name, 1)
         self.await_recovery("out")
@@ -189,7 +126,7 @@ class connectors_test(unittest.TestCase):
         self.bind_queue(**{"x-max-length": 10, "x-overflow": "reject-publish"})
         node = self.start(self.outgoing(""))
         make_events([node], cart_commands(), 30)
-        self.await_problem("out", "amqp_publish_rejected")
+        self.await_problem("out", "amqp_publish_rejected", "delivery to all queues of this connector waits")
         received = [properties.message_id for _ in range(3) for _, properties, _ in take(self.broker, self.name, 10)]
         self.assertCountEqual(received, [event["eventId"] for event in cart_events(node)])
 
@@ -339,6 +276,20 @@ class connectors_test(unittest.TestCase):
         while missing:
             missing -= {properties.message_id for _, properties, _ in take(self.broker, self.name, len(missing))}
         take(self.broker, self.inbox + ".dead", 5)
+
+    def test_an_erasure_names_the_connectors_that_have_sent_personal_fields(self) -> None:
+        node = Checked.at(Path(self.enterContext(temporary_folder())), {"BV_ACCESS_ROLES": "guest order:read order:write"})
+        self.addCleanup(node.close)
+        keys = {"crm": "events = ['order']\npersonal_fields = true", "public": "events = ['order']",
+                "stock": "events = ['inventory']\npersonal_fields = true", "acme": "events = ['order']\npersonal_fields = true\ntenant = 'acme'"}
+        node.config = self.folder / "erasure.toml"
+        node.config.write_text(f"[amqp]\nbrokers = ['{self.broker.address}']\nusername = '{USER}'\npassword = 'file:{self.password_file}'\n" +
+                               "".join(f"[amqp.out.{name}]\nexchange = '{name}'\n{text}\n" for name, text in keys.items()))
+        browser = Browser(node.start())
+        principal = browser.principal()
+        self.assertTrue(browser.request("POST", "/api/cart/items", {"sku": "MUG-1", "quantity": 1}).ok)
+        self.assertIn("not erased, because connectors have copied it: personal fields sent by amqp.crm (exchange crm)\n",
+                      node.bv("privacy", "erase", principal, "--yes").stdout)
 
     def test_the_benchmark_runs(self) -> None:
         done = subprocess.run([binary(), "bench", "amqp", "--seconds", "0.3", "--json"], env=self.broker.benchmark_environment(), cwd=self.folder,

@@ -1,7 +1,8 @@
-"""Debian's RabbitMQ as a child process, with all its files in one folder and all its ports on 127.0.0.1.
+"""RabbitMQ as a child process, with all its files in one folder and all its ports on 127.0.0.1.
 
-`tools/test --group brokers` unpacks it into build-rabbitmq. With a command as its arguments, this script runs that command
-beside a broker whose address is in BV_BENCH_AMQP_BROKER.
+`tools/test --group brokers` puts Debian's version 3 into build-rabbitmq, and conda-forge's version 4 into build-rabbitmq4.
+BV_RABBITMQ_VERSION=4 selects the latter. With a command as its arguments, this script runs that command beside a broker
+whose address is in BV_BENCH_AMQP_BROKER.
 """
 import contextlib
 import os
@@ -22,7 +23,13 @@ from bv_node import ROOT, eventually, suspend, temporary_folder
 from pika.adapters.blocking_connection import BlockingChannel
 from ports import free_ports
 
-UNPACKED = Path(os.environ.get("BV_RABBITMQ", ROOT / "build-rabbitmq")) / "usr" / "lib"
+MAJOR_VERSION = int(os.environ.get("BV_RABBITMQ_VERSION", "3"))
+UNPACKED, SERVER_SCRIPT, REMEDY = {
+    3: (Path(os.environ.get("BV_RABBITMQ", ROOT / "build-rabbitmq")) / "usr/lib", "rabbitmq/bin/rabbitmq-server",
+        "`tools/test --group brokers` unpacks it"),
+    4: (ROOT / "build-rabbitmq4/lib", "rabbitmq/sbin/rabbitmq-server",
+        "put micromamba in PATH, and `tools/test --group brokers` fetches it from conda-forge"),
+}[MAJOR_VERSION]
 USER, PASSWORD = "bitvelocity", "test-password"
 START_TIMEOUT_S, RECEIVE_TIMEOUT_S = 300, 60
 MESSAGE_SIZE_BYTES_MAX = 4 << 20
@@ -33,8 +40,8 @@ ROUTINE_ERROR = re.compile("exception not_found|errorContext: shutdown_error")  
 class RabbitMq:
     def __init__(self, folder: Path, certificates: Path | None = None) -> None:
         """With `certificates`, a folder with ca.crt, broker.crt and broker.key, `tls_port` requires a client certificate."""
-        if not UNPACKED.exists():
-            raise unittest.SkipTest(f"{UNPACKED} is missing: tools/test --group brokers unpacks RabbitMQ")
+        if not (UNPACKED / SERVER_SCRIPT).exists():
+            raise unittest.SkipTest(f"RabbitMQ {MAJOR_VERSION} is missing: {REMEDY}")
         self.folder, self.cookie = folder, secrets.token_hex(16)
         self.port, self.tls_port, self.distribution_port, epmd_port = free_ports(4)
         self.process: subprocess.Popen[bytes] | None = None
@@ -68,7 +75,7 @@ class RabbitMq:
     def start(self) -> None:
         output = self.folder / "output.log"
         with output.open("wb") as log:
-            process = self.process = subprocess.Popen([UNPACKED / "rabbitmq/bin/rabbitmq-server"], env=self.environment, cwd=self.folder,
+            process = self.process = subprocess.Popen([UNPACKED / SERVER_SCRIPT], env=self.environment, cwd=self.folder,
                                                       stdin=subprocess.DEVNULL, stdout=log, stderr=log)
 
         def has_started() -> bool:
@@ -114,6 +121,10 @@ class RabbitMq:
 
     def benchmark_environment(self) -> dict[str, str]:
         return os.environ | {"BV_BENCH_AMQP_BROKER": self.address, "BV_BENCH_AMQP_USERNAME": USER, "BV_BENCH_AMQP_PASSWORD": PASSWORD}
+
+    def set_policy(self, queue: str, key: str, value: int) -> None:
+        assert self.evaluate(f"""rabbit_policy:set(<<"/">>, <<"{queue}">>, <<"^{queue}$">>, [{{<<"{key}">>, {value}}}], 0, <<"queues">>,
+            <<"test">>)""") == "{ok, ok}"
 
     def close_connections(self) -> None:
         self.evaluate('rabbit_networking:close_all_connections("closed by the test")')

@@ -150,6 +150,20 @@ TEST_CASE_FIXTURE(consumer_world, "consumer: a position waits for every earlier 
   CHECK(in->totals().dead_letters == 2);
 }
 
+TEST_CASE_FIXTURE(consumer_world, "consumer: finished records behind an unstored dead letter can be taken singly") {
+  connector.window_records = 3;
+  restart();
+  in->add({.at = {0, 1}, .body = "?"});
+  in->add(receipt_record({0, 2}, "a", 1));
+  in->add(receipt_record({0, 3}, "a", 2));
+  CHECK(round_trip().acknowledgeable.empty());
+  CHECK(in->take_finished(0) == std::vector<std::int64_t>{2, 3});
+  CHECK(in->take_finished(0).empty());
+  CHECK(in->room() == 2);
+  in->dead_letter_stored({0, 1});
+  CHECK(turn().acknowledgeable == std::vector<position>{{0, 1}});
+}
+
 TEST_CASE_FIXTURE(consumer_world, "consumer: room is limited by unconfirmed records, bytes and a pause") {
   connector.window_records = 2;
   options.held_size_bytes_max = options.body_size_bytes_max = 200;

@@ -43,19 +43,20 @@ tl::unexpected<error> error_in(const PGresult* failed) {
   return failure(error_kind::unavailable, "postgres_rejected", text + " (SQLSTATE " + state + ")");
 }
 
-PGconn* start_connecting(const settings& config, const std::string& password) {
-  const auto port = std::to_string(config.server.port);
+PGconn* start_connecting(const settings& config, const config::listen_address& server, const std::string& password) {
+  const auto port = std::to_string(server.port);
+  const char* const verification = config.verify_host ? "verify-full" : "verify-ca";
   const auto file = [](const std::string& name, const char* otherwise) {
     return name.empty() ? otherwise : name.c_str();
   };
   const std::initializer_list<std::array<const char*, 2>> parameters{
-      {"host", config.server.host.c_str()},
+      {"host", server.host.c_str()},
       {"port", port.c_str()},
       {"dbname", config.database.c_str()},
       {"user", config.username.c_str()},
       {"password", password.c_str()},
       {"passfile", absent_file},
-      {"sslmode", config.tls ? "verify-full" : "disable"},
+      {"sslmode", config.tls ? verification : "disable"},
       {"sslrootcert", file(config.authority, system_authorities)},
       {"sslcert", file(config.certificate, absent_file)},
       {"sslkey", file(config.key, absent_file)},
@@ -78,9 +79,25 @@ PGconn* start_connecting(const settings& config, const std::string& password) {
 connection::connection(pg_conn* started, std::chrono::milliseconds timeout, const connector::poller& waiter)
     : link_(started, PQfinish), timeout_(timeout), waiter_(waiter) {}
 
+/// libpq takes a list of hosts, but a connection that does not block never gives up on one that is silent.
 result<std::unique_ptr<connection>> connection::open(const settings& config, const std::string& password,
                                                      const connector::poller& waiter) {
-  std::unique_ptr<connection> opened(new connection(start_connecting(config, password), config.timeout, waiter));
+  auto opened = open_server(config, config.server, password, waiter);
+  for (const auto& standby : config.standbys) {
+    if (opened || waiter.stopping()) break;
+    const auto earlier_causes = opened.error().message + "; ";
+    opened = open_server(config, standby, password, waiter);
+    if (!opened) opened.error().message.insert(0, earlier_causes);
+  }
+  return opened;
+}
+
+result<std::unique_ptr<connection>> connection::open_server(const settings& config,
+                                                            const config::listen_address& server,
+                                                            const std::string& password,
+                                                            const connector::poller& waiter) {
+  std::unique_ptr<connection> opened(
+      new connection(start_connecting(config, server, password), config.timeout, waiter));
   BV_TRY(opened->log_in());
   const char* const encoding = PQparameterStatus(opened->link_.get(), "server_encoding");
   if (!encoding || std::string_view(encoding) != "UTF8")
@@ -99,7 +116,7 @@ result<void> connection::log_in() {
   for (auto step = PGRES_POLLING_WRITING; step != PGRES_POLLING_OK;) {
     if (step == PGRES_POLLING_FAILED) return cannot_connect(first_line_of(PQerrorMessage(link)));
     if (waiter_.stopping() || connector::steady_now() >= deadline)
-      return cannot_connect("the server did not accept a connection in time");
+      return cannot_connect(std::string(PQhost(link)) + ':' + PQport(link) + " did not accept a connection in time");
     const short events = step == PGRES_POLLING_READING ? POLLIN : POLLOUT;
     if (waiter_.wait({{PQsocket(link), events, 0}}, deadline)) step = PQconnectPoll(link);
   }

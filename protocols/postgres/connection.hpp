@@ -21,7 +21,7 @@ using row_list = std::vector<std::vector<std::string>>;
 /// Errors: `postgres_connection_lost`, `postgres_rejected`. Threads: one at a time.
 class connection {
  public:
-  /// `waiter` must outlive it. Error also `postgres_unreachable`.
+  /// Connects to the first server that accepts writes. `waiter` must outlive it. Error also `postgres_unreachable`.
   static result<std::unique_ptr<connection>> open(const settings& config, const std::string& password,
                                                   const connector::poller& waiter);
 
@@ -35,6 +35,8 @@ class connection {
 
   connection(pg_conn* started, std::chrono::milliseconds timeout, const connector::poller& waiter);
 
+  static result<std::unique_ptr<connection>> open_server(const settings& config, const config::listen_address& server,
+                                                         const std::string& password, const connector::poller& waiter);
   result<void> log_in();
   result<void> exchange(short events, connector::instant deadline);
   result<void> flush();

@@ -12,14 +12,23 @@ namespace {
 class postgres_service final : public edge::service {
  public:
   explicit postgres_service(const edge::environment& environment)
-      : database_(std::make_shared<database>(environment.config, [warn = environment.warn](const error& problem) {
-          warn("cannot read the database's password", {{"why", problem.message}});
-        })) {}
+      : database_(std::make_shared<database>(environment.config,
+                                             [warn = environment.warn](const error& problem) {
+                                               warn("cannot read the database's password", {{"why", problem.message}});
+                                             })),
+        log_(environment.log) {}
 
-  result<void> equip(edge::node_behind& node, edge::door_options&) override {
-    for (const auto& entry : database_->config.sinks)
-      BV_TRY(
-          node.connectors->add_outgoing(outgoing_connector(database_, entry.first, node.stored->with_events().all())));
+  result<void> equip(edge::node_behind& node, edge::door_options& options) override {
+    for (const auto& [name, sink] : database_->config.sinks) {
+      std::shared_ptr<const erasure_source> erasures;
+      const auto log_applied = [log = log_, id = "postgres." + name](std::size_t key_count) {
+        log("a connector has applied erasures", {{"connector", id}, {"keys", std::to_string(key_count)}});
+      };
+      if (const auto& keys = options.guarded.with.keys; keys && sink.common.personal_fields)
+        erasures = std::make_shared<erasure_source>(erasure_source{node.events, keys, sink.common.tenant, log_applied});
+      BV_TRY(node.connectors->add_outgoing(
+          outgoing_connector(database_, name, node.stored->with_events().all(), std::move(erasures))));
+    }
     return {};
   }
 
@@ -27,6 +36,7 @@ class postgres_service final : public edge::service {
 
  private:
   const std::shared_ptr<database> database_;
+  const decltype(edge::environment::log) log_;
 };
 
 void add_connector_tables(const config::values& config, connector::declared_tables& tables) {

@@ -10,6 +10,19 @@
 namespace bv::postgres {
 namespace {
 
+constexpr std::size_t standbys_max = 8;
+
+result<std::vector<config::listen_address>> parse_standbys(const std::vector<std::string>& texts) {
+  if (texts.size() > standbys_max) return config::refused("list at most " + std::to_string(standbys_max) + " servers");
+  std::vector<config::listen_address> standbys;
+  standbys.reserve(texts.size());
+  for (const auto& text : texts) {
+    BV_ASSIGN(auto address, parse_server(text));
+    standbys.push_back(std::move(address));
+  }
+  return standbys;
+}
+
 result<std::string> parse_server_name(std::string_view name) {
   if (name.empty() || name.size() > schema::sql_name_bytes_max) return config::refused("it must have 1 to 63 bytes");
   return std::string(name);
@@ -45,12 +58,17 @@ config::problems check_server(const config::values& config) {
   const auto require = [&](bool holds, const char* key, const char* message) {
     if (!holds) problems.push_back({error_kind::invalid, "config_value", message, key});
   };
-  const auto& host = all.server.host;
+  const auto is_protected = [&](const config::listen_address& server) {
+    return all.tls || all.insecure || server.host == "localhost" || server.host == "127.0.0.1" || server.host == "::1";
+  };
+  const char* const unprotected = "set tls = true for another machine, or insecure = true on a trusted private network";
   require(all.server.port != 0, "", R"(it needs a server, such as "db.example.com:5432")");
   require(!all.database.empty() && !all.username.empty(), "server", "it needs a database and a username");
   require(!all.password.empty() || !all.certificate.empty(), "server", "it needs a password or a certificate");
-  require(all.tls || all.insecure || host == "localhost" || host == "127.0.0.1" || host == "::1", "server",
-          "set tls = true for another machine, or insecure = true on a trusted private network");
+  require(is_protected(all.server), "server", unprotected);
+  require(std::ranges::all_of(all.standbys, is_protected), "standbys", unprotected);
+  require(all.verify_host || !all.authority.empty(), "verify_host",
+          "it needs an authority: with the system's trust store, anybody's certificate would be accepted");
   require(all.tls || all.authority.empty(), "authority", "it needs tls = true");
   require(all.tls || all.certificate.empty(), "certificate", "it needs tls = true");
   require(all.certificate.empty() || !all.key.empty(), "certificate", "it needs a key");
@@ -109,7 +127,8 @@ result<config::table> direction_table(const std::string& direction) {
 
 result<config::listen_address> parse_server(std::string_view text) {
   if (text.find_first_of("@/=, ") != std::string_view::npos)
-    return config::refused("write one HOST:PORT, not a URL; use the keys database, username, password and tls");
+    return config::refused(
+        "write one HOST:PORT, not a URL; use the keys standbys, database, username, password and tls");
   BV_ASSIGN(auto address, config::parse_address(text));
   if (address.port == 0) return config::refused("the server's port cannot be 0");
   return address;
@@ -119,11 +138,13 @@ config::table table() {
   config::table made =
       config::table_of<settings>("postgres")
           .key("server", config::text("HOST:PORT", parse_server), &settings::server)
+          .key("standbys", config::list("a list of HOST:PORT", parse_standbys), &settings::standbys)
           .key("database", config::text("a database's name", parse_server_name), &settings::database)
           .key("username", config::text("a user name", parse_server_name), &settings::username)
           .key("password", config::text("file:PATH, env:NAME or vault:MOUNT/PATH#FIELD", access::parse_secret_place),
                &settings::password)
           .key("tls", config::boolean(), &settings::tls)
+          .key("verify_host", config::boolean(), &settings::verify_host)
           .key("insecure", config::boolean(), &settings::insecure)
           .key("authority", config::file(), &settings::authority)
           .key("certificate", config::file(), &settings::certificate)

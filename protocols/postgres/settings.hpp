@@ -3,6 +3,7 @@
 #include <chrono>
 #include <map>
 #include <string>
+#include <vector>
 
 #include "base/config/table.hpp"
 #include "protocols/connector/settings.hpp"
@@ -17,13 +18,15 @@ struct sink_settings {
 
 /// The table `[postgres]`.
 struct settings {
-  config::listen_address server;  ///< port 0: none
+  config::listen_address server;                      ///< port 0: none
+  std::vector<config::listen_address> standbys = {};  ///< tried in order if `server` accepts no writes
   std::string database, username;
   std::string password;  ///< where it is (access::parse_secret_place); may be empty with a certificate
   bool tls = false;
-  bool insecure = false;  ///< allows plaintext to another machine
+  bool verify_host = true;  ///< false: any certificate of `authority` is accepted
+  bool insecure = false;    ///< allows plaintext to another machine
   std::string authority, certificate, key;
-  std::chrono::milliseconds timeout{30'000};  ///< for connecting, and for each statement
+  std::chrono::milliseconds timeout{30'000};  ///< for connecting to one server, and for each statement
   std::map<std::string, sink_settings> sinks;
 };
 

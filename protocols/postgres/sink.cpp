@@ -21,10 +21,11 @@ constexpr std::chrono::seconds idle_check_interval{5};
 class database_sink final : public connector::sink {
  public:
   database_sink(std::shared_ptr<database> target, std::string schema_name, std::shared_ptr<const target_tables> tables,
-                std::function<void()> wake)
+                std::shared_ptr<const erasure_source> erasures, std::function<void()> wake)
       : database_(std::move(target)),
         schema_(std::move(schema_name)),
         tables_(std::move(tables)),
+        erasures_(std::move(erasures)),
         wake_(std::move(wake)),
         thread_([this] { run(); }) {}
 
@@ -71,28 +72,34 @@ class database_sink final : public connector::sink {
     BV_ASSIGN(const auto link, connection::open(database_->config, password, waiter_));
     table_writer writer(*link, schema_, *tables_);
     BV_TRY(writer.prepare());
+    std::optional<eraser> erasure;
+    if (erasures_) BV_TRY(erasure.emplace(*erasures_, writer, schema_, *tables_).prepare(*link));
+    bool has_written = false;  // until then, the schema may belong to another log
     report({.state = connector::sink_state::connecting, .stored = writer.stored()}, {});
     while (!waiter_.stopping()) {
-      const auto next = await_transaction();
+      const auto next = await_transaction(erasure && erasure->is_scanning() ? duration{} : idle_check_interval);
       const auto began = connector::steady_now();
       if (waiter_.stopping()) break;
-      BV_TRY(next.position ? write(writer, next) : writer.check_position());
+      BV_ASSIGN(const auto corrections, erasure ? erasure->corrections_for(next.events) : result<std::string>());
+      BV_TRY(next.position ? write(writer, next, corrections) : writer.check_position());
+      has_written = has_written || next.position.has_value();
+      if (erasure && has_written) BV_TRY(erasure->advance());
       while (!waiter_.stopping() && connector::steady_now() < began + transaction_interval_min)
         waiter_.wait({}, began + transaction_interval_min);
     }
     return {};
   }
 
-  /// It has no position if none has arrived for a while.
-  transaction await_transaction() {
-    for (const auto deadline = connector::steady_now() + idle_check_interval;; waiter_.wait({}, deadline)) {
+  /// It has no position if none has arrived in time.
+  transaction await_transaction(duration timeout) {
+    for (const auto deadline = connector::steady_now() + timeout;; waiter_.wait({}, deadline)) {
       const std::lock_guard lock(mutex_);
       if (next_.position || waiter_.stopping() || connector::steady_now() >= deadline) return std::exchange(next_, {});
     }
   }
 
-  result<void> write(table_writer& writer, const transaction& next) {
-    BV_TRY(writer.write(next.events, *next.position));
+  result<void> write(table_writer& writer, const transaction& next, const std::string& corrections) {
+    BV_TRY(writer.write(next.events, *next.position, corrections));
     if (writer.stored() == *next.position)
       report({}, next.events);
     else
@@ -113,6 +120,7 @@ class database_sink final : public connector::sink {
   const std::shared_ptr<database> database_;
   const std::string schema_;
   const std::shared_ptr<const target_tables> tables_;
+  const std::shared_ptr<const erasure_source> erasures_;
   const std::function<void()> wake_;
   connector::poller waiter_;
   std::vector<const connector::message*> sent_;  ///< since the last commit(); used only by the connector's thread
@@ -145,7 +153,8 @@ connector::body_writer row_writer(std::shared_ptr<const target_tables> tables) {
 }  // namespace
 
 connector::outgoing_declaration outgoing_connector(std::shared_ptr<database> target, const std::string& name,
-                                                   std::span<const schema::aggregate_contract* const> contracts) {
+                                                   std::span<const schema::aggregate_contract* const> contracts,
+                                                   std::shared_ptr<const erasure_source> erasures) {
   const auto own = target->config.sinks.at(name);
   const auto tables = std::make_shared<const target_tables>(target_tables_of(contracts, own.common));
   auto common = own.common;
@@ -155,13 +164,14 @@ connector::outgoing_declaration outgoing_connector(std::shared_ptr<database> tar
           .target = "schema " + own.schema,
           .settings = std::move(common),
           .limits = {},
-          .make_sink = [target = std::move(target), schema_name = own.schema,
-                        tables](std::function<void()> wake) -> result<std::unique_ptr<connector::sink>> {
-            return std::make_unique<database_sink>(target, schema_name, tables, std::move(wake));
+          .make_sink = [target = std::move(target), schema_name = own.schema, tables, erasures = std::move(erasures)](
+                           std::function<void()> wake) -> result<std::unique_ptr<connector::sink>> {
+            return std::make_unique<database_sink>(target, schema_name, tables, erasures, std::move(wake));
           },
           .messaging_system = "postgresql",
           .destination = own.schema,
-          .write_body = row_writer(tables)};
+          .write_body = row_writer(tables),
+          .applies_erasures = true};
 }
 
 }  // namespace bv::postgres

@@ -8,6 +8,7 @@
 
 #include "protocols/access/config/secrets.hpp"
 #include "protocols/connector/registry.hpp"
+#include "protocols/postgres/eraser.hpp"
 #include "protocols/postgres/settings.hpp"
 
 namespace bv::postgres {
@@ -22,8 +23,10 @@ struct database {
   access::secrets secrets;
 };
 
-/// The connector of the table `[postgres.out.NAME]`. The contracts must outlive it.
+/// The connector of the table `[postgres.out.NAME]`. The contracts must outlive it. `erasures` is null if it
+/// decrypts nothing.
 connector::outgoing_declaration outgoing_connector(std::shared_ptr<database> target, const std::string& name,
-                                                   std::span<const schema::aggregate_contract* const> contracts);
+                                                   std::span<const schema::aggregate_contract* const> contracts,
+                                                   std::shared_ptr<const erasure_source> erasures);
 
 }  // namespace bv::postgres

@@ -65,6 +65,20 @@ std::string complete_table(std::string_view schema_name, const schema::event_tab
   return sql;
 }
 
+std::string create_truncate_function(std::string_view schema_name) {
+  return "CREATE FUNCTION " + quoted_name(schema_name, truncate_trigger_name) +
+         "() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN"
+         " RAISE EXCEPTION 'a connector writes %, and would not notice that it was emptied', TG_TABLE_NAME"
+         " USING HINT = 'Drop an event table or the schema instead. The connector fills it again, except for the events"
+         " that retention has dropped.'; END $$;";
+}
+
+std::string create_truncate_trigger(std::string_view schema_name, std::string_view table_name) {
+  return "CREATE TRIGGER " + quoted_name(truncate_trigger_name) + " BEFORE TRUNCATE ON " +
+         quoted_name(schema_name, table_name) + " EXECUTE FUNCTION " + quoted_name(schema_name, truncate_trigger_name) +
+         "();";
+}
+
 std::string copy_into(std::string_view schema_name, const schema::event_table& table) {
   std::string columns;
   for (const auto& column : table.columns) add_item(columns, quoted_name(column.name));

@@ -24,6 +24,11 @@ std::string quoted_text(std::string_view text);
 std::string complete_table(std::string_view schema_name, const schema::event_table& table,
                            const schema_columns& existing);
 
+/// The name of the trigger that rejects TRUNCATE, and of its function.
+inline constexpr std::string_view truncate_trigger_name = "_reject_truncate";
+std::string create_truncate_function(std::string_view schema_name);
+std::string create_truncate_trigger(std::string_view schema_name, std::string_view table_name);
+
 std::string copy_into(std::string_view schema_name, const schema::event_table& table);
 
 /// Deletes the rows of those events that are not after `written`. The events must be ordered by shard and offset.

@@ -2,7 +2,7 @@
 // That excludes a former leader, and detects a database that has lost transactions.
 //
 // Events after the stored `written` are new, so they are only copied. Earlier ones come from a replay and replace their
-// rows, which fills new columns and empties the fields of erased users.
+// rows, which fills new columns.
 //
 // `_position` also lists every column that a connector has written. A missing column is new if it is not listed, and
 // otherwise it was dropped.
@@ -74,6 +74,7 @@ result<void> table_writer::prepare() {
   // The lock waits for a transaction that an earlier session has left in doubt.
   BV_ASSIGN(stored_, read_position(/*begins_transaction=*/true));
   BV_TRY(complete_tables());
+  BV_TRY(protect_tables());
   return run_unless_empty("COMMIT");
 }
 
@@ -121,6 +122,30 @@ result<void> table_writer::complete_tables() {
   return run_unless_empty(short_lock_timeout + sql);
 }
 
+/// Rejecting TRUNCATE is safer than a refill, which lacks the events that retention has dropped. A schema that an
+/// administrator has restored under another owner may not allow the trigger, and must still be written.
+result<void> table_writer::protect_tables() {
+  const auto trigger = quoted_text(truncate_trigger_name);
+  BV_ASSIGN(
+      const auto unprotected,
+      link_.run("SELECT c.relname, EXISTS (SELECT FROM pg_catalog.pg_proc WHERE pronamespace = n.oid AND proname = " +
+                trigger +
+                ") FROM pg_catalog.pg_class c JOIN pg_catalog.pg_namespace n ON n.oid = c.relnamespace"
+                " WHERE c.relkind = 'r' AND has_schema_privilege(n.oid, 'CREATE')"
+                " AND has_table_privilege(c.oid, 'TRIGGER') AND n.nspname = " +
+                quoted_text(schema_) +
+                " AND NOT EXISTS (SELECT FROM pg_catalog.pg_trigger WHERE tgrelid = c.oid AND tgname = " + trigger +
+                ')'));
+  std::set<std::string_view> own{position_table_name};
+  for (const auto& entry : tables_) own.insert(entry.second.name);
+  std::string sql;
+  for (const auto& row : unprotected)
+    if (own.contains(row[0])) sql += create_truncate_trigger(schema_, row[0]);
+  if (sql.empty()) return {};
+  const bool has_function = unprotected.front()[1] == "t";
+  return run_unless_empty((has_function ? "" : create_truncate_function(schema_)) + sql);
+}
+
 result<connector::sink_position> table_writer::read_position(bool begins_transaction) {
   const auto query = "SELECT cursor, written, event_id, event_time FROM " + position_table_;
   BV_ASSIGN(const auto rows, link_.run(begins_transaction ? "BEGIN; " + query + " FOR UPDATE" : query));
@@ -137,7 +162,14 @@ result<void> table_writer::require_stored_position(bool begins_transaction) {
 
 result<void> table_writer::check_position() { return require_stored_position(/*begins_transaction=*/false); }
 
-result<void> table_writer::write(std::vector<const connector::message*> events, connector::sink_position position) {
+result<void> table_writer::run_in_transaction(const std::string& statements) {
+  if (statements.empty()) return {};
+  BV_TRY(require_stored_position(/*begins_transaction=*/true));
+  return run_unless_empty(statements + "COMMIT");
+}
+
+result<void> table_writer::write(std::vector<const connector::message*> events, connector::sink_position position,
+                                 const std::string& corrections) {
   BV_TRY(require_stored_position(/*begins_transaction=*/true));
   if (position.written.epoch != stored_.written.epoch) BV_TRY(remove_undone(position));
   sort_for_tables(events);
@@ -149,8 +181,9 @@ result<void> table_writer::write(std::vector<const connector::message*> events, 
     rest = rest.subspan(count);
   }
   BV_TRY(remove_deleted_entities(events));
-  BV_TRY(link_.run("UPDATE " + position_table_ + " SET (cursor, written, event_id, event_time, updated_at) = " +
-                   position_values(position) + "; COMMIT"));
+  BV_TRY(link_.run(corrections + "UPDATE " + position_table_ +
+                   " SET (cursor, written, event_id, event_time, updated_at) = " + position_values(position) +
+                   "; COMMIT"));
   stored_ = std::move(position);
   return {};
 }

@@ -21,11 +21,17 @@ class table_writer {
   /// the beginning of the log.
   result<void> prepare();
   /// Stores the rows and the position, as connector::sink::commit() describes. stored() can then be before `position`.
-  result<void> write(std::vector<const connector::message*> events, connector::sink_position position);
+  /// The statements in `corrections` run after the rows are stored, in the same transaction.
+  result<void> write(std::vector<const connector::message*> events, connector::sink_position position,
+                     const std::string& corrections);
+  /// Runs statements under the same lock and check of the position.
+  result<void> run_in_transaction(const std::string& statements);
   /// Notices a lost connection, or a database that was restored, while there is nothing to write.
   result<void> check_position();
 
   [[nodiscard]] const connector::sink_position& stored() const { return stored_; }
+  /// What the schema had before prepare() added to it.
+  [[nodiscard]] const schema_columns& existing() const { return existing_; }
 
  private:
   using message_span = std::span<const connector::message* const>;
@@ -33,6 +39,7 @@ class table_writer {
   result<connector::sink_position> read_position(bool begins_transaction);
   result<void> create_position_table();
   result<void> complete_tables();
+  result<void> protect_tables();
   result<void> require_stored_position(bool begins_transaction);
   result<void> remove_undone(connector::sink_position& position);
   result<void> write_table(const target_table& table, message_span events);
@@ -43,7 +50,7 @@ class table_writer {
   connection& link_;
   const std::string schema_, position_table_;
   const target_tables& tables_;
-  schema_columns existing_;  ///< before prepare() added to it
+  schema_columns existing_;
   connector::sink_position stored_;
 };
 

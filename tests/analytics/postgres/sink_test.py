@@ -7,6 +7,7 @@ import os
 import re
 import shutil
 import signal
+import socket
 import subprocess
 import unittest
 from collections.abc import Callable
@@ -15,8 +16,8 @@ from typing import Any
 
 from backup_test import said
 from bv_node import ROOT, Node, binary, eventually, suspend, temporary_folder
-from checked import Browser, Checked, bearer
 from cluster import admin
+from ports import free_ports
 from postgres_server import PASSWORD, USER, Postgres, children_of
 from regions import Regions
 from shop_totals import logged_event_ids
@@ -265,26 +266,48 @@ class sink_test(unittest.TestCase):
         self.write(node, 1)
         self.wait_for_log(node)
 
-    def test_personal_fields_are_left_out_or_erased_by_a_replay(self) -> None:
-        node = Checked.at(self.folder / "node", {"BV_ACCESS_ROLES": "guest order:read order:write"})
-        self.addCleanup(node.close)
-        node.config = self.database.config(self.folder, "events = ['*']\n[postgres.out.crm]\nevents = ['*']\nschema = 'crm'\npersonal_fields = true")
-        browser = Browser(node.start())
-        principal = browser.principal()
-        self.assertTrue(browser.request("POST", "/api/cart/items", {"sku": "MUG-1", "quantity": 1}).ok)
-        order = browser.request("POST", "/api/orders", {"email": "zora@example.com"}, {"Prefer": "wait=30"})
-        self.assertTrue(order.ok, order.body)
-        for name in ("bitvelocity", "crm"):
-            eventually("the order has arrived", lambda: self.database.rows(f"SELECT id FROM {name}.order__placed"), PATIENCE_S)
-        self.assertIn("zora@", json.dumps(self.database.rows("SELECT * FROM crm.order__placed")))
-        self.assertNotIn("zora@", self.server.client("pg_dump", self.database.name, "-n", "bitvelocity").stdout)
+    def test_a_certificate_without_the_host_name_needs_verify_host_false(self) -> None:
+        login = f"username = '{USER}'\npassword = 'file:{self.folder}/password'\ntls = true\n"
 
-        node.told("privacy", "erase", principal, "--yes", "--force")
-        replay = node.request("POST", "/api/bv/connectors/postgres.crm/replay", {"fromBeginning": True},
-                              headers=bearer(node.key("boss", "--role", "admin")))
-        self.assertTrue(replay.ok, replay.body)
-        self.wait_for(lambda: "zora@" in self.database.dump(), False)
-        self.assertEqual(len(self.database.rows("SELECT id FROM crm.order__placed")), 1)
+        def start_with(keys: str) -> Node:
+            node = self.make_node(login=login + keys)
+            node.config.write_text(node.config.read_text().replace("server = '127.0.0.1", "server = 'localhost"))
+            return node.start()
+        for keys, cause in ((f"authority = '{self.keys}/ca/ca.crt'", "does not match host name"),
+                            (f"authority = '{self.keys}/other/ca.crt'\nverify_host = false", "certificate verify failed")):
+            node = start_with(keys)
+            eventually("the certificate is rejected", lambda: cause in node.log, PATIENCE_S)
+            node.stop()
+        node = start_with(f"authority = '{self.keys}/ca/ca.crt'\nverify_host = false")
+        self.write(node, 1)
+        self.wait_for_log(node)
+
+    def test_the_connector_writes_to_the_first_server_that_accepts_writes(self) -> None:
+        second = self.enterContext(contextlib.closing(Postgres()))
+        second.start()
+        standby = second.create_database(self.database.name)
+        silent = self.enterContext(socket.create_server(("127.0.0.1", 0)))
+        standbys = [f"127.0.0.1:{free_ports(1)[0]}", f"127.0.0.1:{silent.getsockname()[1]}", second.address]
+        node = self.make_node(login=f"username = '{USER}'\npassword = 'file:{self.folder}/password'\nstandbys = {standbys}\ntimeout_ms = 5000")
+        self.write(node.start(), 3)
+        self.wait_for_log(node)
+        self.assertEqual(standby.event_ids(), [])
+        self.database.run(f"ALTER DATABASE {self.database.name} SET default_transaction_read_only = on;"
+                          f"SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = current_database() AND usename = '{USER}'")
+        self.write(node, 3)
+        self.wait_for(standby.event_ids, logged_event_ids(node, "diary"))
+
+    def test_truncate_is_rejected_also_in_the_tables_of_an_earlier_version(self) -> None:
+        node = self.make_node().start()
+        for count in (200, 1):
+            self.write(node, count)
+            self.wait_for_log(node)
+            for table in ("diary__wrote", "_position"):
+                self.assertIn("Drop an event table or the schema instead", self.database.attempt(f"TRUNCATE {table}").stderr)
+            node.stop()
+            self.database.run("DROP FUNCTION _reject_truncate CASCADE")
+            node.start()
+        self.assertEqual(len(self.diaries()), 201)
 
     def test_the_benchmark_runs(self) -> None:
         done = subprocess.run([binary(), "bench", "sink", "--json", "--seconds", "0.2", "--folder", self.folder],

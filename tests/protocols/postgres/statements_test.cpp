@@ -4,6 +4,7 @@
 
 #include <array>
 
+#include "protocols/postgres/personal_columns.hpp"
 #include "protocols/postgres/target_tables.hpp"
 #include "tests/protocols/webhook/note.hpp"
 
@@ -64,6 +65,36 @@ TEST_CASE("postgres: only repeated and undone events are deleted") {
   CHECK(delete_undone("s", table, cursor_of(5, 3), cursor_of(5, 3)).empty());
   CHECK(delete_undone("s", table, cursor_of(5, 1), cursor_of(5, 3)) ==
         R"(DELETE FROM "s"."note__written" WHERE (_shard = 1 AND _offset > 1);)");
+}
+
+TEST_CASE("postgres: personal columns are the personal texts, and the JSON that contains one") {
+  schema::struct_type guest("Guest", "", "", false, {}), dish("Dish", "", "", false, {});
+  schema::struct_type party("Party", "", "", false, {}), payload("Booked", "", "", false, {});
+  guest.set_fields({{.name = "seat"}, {.name = "name", .of = schema::kind::text, .personal = true}});
+  dish.set_fields({{.name = "name", .of = schema::kind::text}});
+  const auto list_of = [](std::string name, const schema::struct_type& element) {
+    return schema::field{.name = std::move(name), .of = schema::kind::list, .structure = &element};
+  };
+  party.set_fields({{.name = "host", .of = schema::kind::structure, .structure = &guest},
+                    list_of("otherGuests", guest),
+                    list_of("dishes", dish)});
+  const std::string long_name(70, 'a');
+  payload.set_fields(
+      {{.name = "party", .of = schema::kind::structure, .structure = &party}, list_of(long_name, guest)});
+  const schema::event_type event{.name = "booked", .payload = &payload};
+  const auto table = schema::table_of(note::contract::reflection(), event, /*personal_fields=*/true);
+  std::vector<std::string> names;
+  for (const auto index : personal_columns_of(table).indexes) names.push_back(table.columns[index].name);
+  CHECK(names == std::vector<std::string>{"party__host__name", "party__other_guests", table.columns.back().name});
+}
+
+TEST_CASE("postgres: an erasure updates only the personal columns of an existing row") {
+  const auto tables = note_tables(true);
+  const auto message = note::contract::encode(note::event{note::written{"", "hidden", "tok"}});
+  CHECK(update_personal_columns("s", personal_columns_of(tables.at("test.note.written.v1")),
+                                {.event_id = "1-7", .shard = 1, .offset = 7, .message = message})
+            .value() == R"(UPDATE "s"."note__written" SET "text" = E'' WHERE _shard = 1 AND _offset = 7)"
+                        R"( AND _event_id = E'1-7' AND ("text" IS DISTINCT FROM E'');)");
 }
 
 }  // namespace bv::postgres::test

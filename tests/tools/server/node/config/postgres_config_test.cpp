@@ -31,6 +31,16 @@ TEST_CASE("config: PostgreSQL has no default server, and sends no password in pl
     CHECK_MESSAGE(postgres_problem_place(login + lines) == "none", lines);
 }
 
+TEST_CASE("config: PostgreSQL's standbys need the same protection, and verify_host = false needs an authority") {
+  const std::string server =
+      "[postgres]\nserver = 'localhost:5432'\ndatabase = 'd'\nusername = 'a'\npassword = 'env:P'\n";
+  for (const std::string line :
+       {"standbys = ['db.example:5432']", "standbys = ['postgres://a:hunter2@db.example:5432']",
+        "standbys = ['localhost']", "verify_host = false\ntls = true"})
+    CHECK_MESSAGE(postgres_problem_place(server + line) == "node.toml:6", line);
+  CHECK(postgres_problem_place(server + "standbys = ['a.example:5432', 'b.example:5432']\ntls = true") == "none");
+}
+
 TEST_CASE("config: each PostgreSQL connector has its own valid schema, and no envelope") {
   const std::string first =
       "[postgres]\nserver = 'localhost:5432'\ndatabase = 'd'\nusername = 'a'\npassword = 'env:P'\n"

@@ -38,6 +38,53 @@ result<words> open_items_of(const privacy_request& request, const data_subject& 
   return items;
 }
 
+struct retention {
+  const subject_entity* entity;
+  retained_data data;
+
+  [[nodiscard]] std::string description() const {
+    return data.what + " in " + std::string(entity->key.type_and_id()) + " until " + day();
+  }
+  [[nodiscard]] std::string day() const { return to_rfc3339(data.until).substr(0, sizeof("2030-01-01") - 1); }
+};
+
+result<std::vector<retention>> retentions_of(const privacy_request& request, const data_subject& subject) {
+  std::vector<retention> found;
+  for (const auto& entity : subject.entities) {
+    BV_ASSIGN(auto data, request.entities.retained(entity.key.type(), entity.state));
+    if (!data || data->until <= edge::machine_time()) continue;
+    if (!request.entities.is_hosted(entity.key.type()))
+      return failure(error_kind::conflict, "person_has_retained_data",
+                     "nothing was erased, because " + std::string(entity.key.type_and_id()) + " must keep " +
+                         data->what + ", and its application is switched off. Switch it on for the erasure");
+    found.push_back({&entity, *std::move(data)});
+  }
+  return found;
+}
+
+/// Returns false if the texts are already erased, as when an erasure is repeated.
+result<bool> retain(const privacy_request& request, const retention& kept) {
+  const auto& around = request.around;
+  const auto key_name = "retained/" + to_rfc3339(kept.data.until);  // no principal has a slash
+  bool readable = false;
+  const auto reseal = [&](const schema::field&, std::string_view text) -> result<std::string> {
+    const auto plain = around.keys.open(text);
+    if (plain.empty()) return plain;
+    readable = true;
+    return around.keys.seal(request.tenant, key_name, plain);
+  };
+  BV_ASSIGN(auto command, schema::change_personal(kept.entity->contract->command_root(), kept.data.command, reseal));
+  if (!readable) return false;
+  BV_TRY(around.kept.tell<identity::issuer::contract>(
+      entity_key::default_tenant, issuer_entity().id(),
+      identity::issuer::expiring_key{request.tenant, key_name, kept.data.until}, by_operator));
+  BV_TRY(
+      records(request.entities)
+          .tell(
+              {.entity = kept.entity->key, .command = std::move(command), .from = {.source = runtime::origin::node}}));
+  return true;
+}
+
 result<void> erase_principal(const environment& around, const std::string& tenant, const std::string& principal) {
   BV_ASSIGN(const auto known, around.kept.look<person::contract>(tenant, principal));
   // The key first: whatever fails after that, the data is unreadable and the user cannot log in.
@@ -78,12 +125,19 @@ result<json::object> erase_personal_data(const privacy_request& request, bool fo
     return failure(error_kind::conflict, "person_has_open_items",
                    "nothing was erased, because " + join(open_items, "; ") + ". Settle this first, or add --force");
   BV_ASSIGN(const auto unencrypted, entities_with_unencrypted_text(request, subject));
+  BV_ASSIGN(const auto retentions, retentions_of(request, subject));
+  words retained;
+  for (const auto& kept : retentions) {
+    BV_ASSIGN(const bool copied, retain(request, kept));
+    if (copied) retained.push_back(kept.description());
+  }
   // The account last: until then, a repeated request finds the remaining guests by its address.
   for (const auto& guest : subject.guests) BV_TRY(erase_principal(request.around, request.tenant, guest));
   BV_TRY(erase_principal(request.around, request.tenant, subject.principal));
   BV_TRY(request.around.keys.check_file());
   json::object report{{"erased", subject.principal}};
   put_unless_empty(report, "guests", subject.guests);
+  put_unless_empty(report, "retained", retained);
   put_unless_empty(report, "unencrypted", unencrypted);
   put_unless_empty(report, "others", subject.others);
   put_unless_empty(report, "otherEmails", subject.other_emails);

@@ -209,6 +209,9 @@ void add_privacy(CLI::App& app, invocation& call) {
                        call, "privacy-erase",
                        "{erased} is erased\n"
                        "also erased, as guests of the same person: {guests}\n"
+                       "retained, and erased on that day: {retained}\n"
+                       "being erased in the background, by the connectors: {erasingConnectors}\n"
+                       "not erased, because connectors have copied it: personal fields sent by {holdingConnectors}\n"
                        "not erased, because it was stored unencrypted: personal text in {unencrypted}\n"
                        "not erased, because it belongs to other users: the e-mail address in the data of {others}");
   erase.who(who);
@@ -217,7 +220,7 @@ void add_privacy(CLI::App& app, invocation& call) {
       "warning: left open, without an address to ship to or write to: {leftOpen}");
   erase
       .flag("--yes", "yes",
-            "Confirm the erasure, which is irreversible. It does not reach what connectors or exports have copied")
+            "Confirm the erasure, which is irreversible. It does not reach copies in brokers, webhooks or exports")
       ->required();
   erase.flag("--force", "force", "Erase even if a balance, an unshipped order or a return is open");
 }

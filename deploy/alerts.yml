@@ -215,7 +215,9 @@ groups:
             See docs/operating/troubleshooting.md.
 
       - alert: BitVelocityConnectorFailing
-        expr: max by (job, connector) (bv_connector_failing) == 1
+        expr: >-
+          max by (job, connector) (bv_connector_failing) == 1
+          unless max by (job, connector) (bv_connector_stopped_partitions) > 0
         for: 2m
         labels: {severity: critical}
         annotations:
@@ -224,6 +226,29 @@ groups:
           description: >-
             Run `bv connectors show {{ $labels.connector }}` for the reason. Nothing is lost while it waits.
             See docs/operating/troubleshooting.md.
+
+      - alert: BitVelocityConnectorPositionLost
+        expr: max by (job, connector) (bv_connector_stopped_partitions) > 0
+        labels: {severity: critical}
+        annotations:
+          runbook_url: "{{ $externalLabels.bitvelocity_docs }}docs/operating/runbooks.md#bitvelocityconnectorpositionlost"
+          summary: The connector {{ $labels.connector }} has lost its position in {{ $value }} partitions
+          description: >-
+            They are stopped. Run `bv connectors show {{ $labels.connector }}` for the reason, then `bv connectors seek`.
+            See docs/operating/troubleshooting.md.
+
+      - alert: BitVelocityConnectorStalled
+        expr: >-
+          sum by (job, connector) (bv_connector_lag_records) > 0
+          unless sum by (job, connector) (increase(bv_connector_delivered_total[5m]) + increase(bv_connector_failed_total[5m])) > 0
+          unless max by (job, connector) (bv_connector_failing) == 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          runbook_url: "{{ $externalLabels.bitvelocity_docs }}docs/operating/runbooks.md#bitvelocityconnectorstalled"
+          summary: The connector {{ $labels.connector }} applies none of its {{ $value }} waiting records
+          description: >-
+            It is probably paused. The broker's retention does not wait for it. See docs/operating/troubleshooting.md.
 
       - alert: BitVelocityConnectorLagging
         expr: max by (job, connector) (bv_connector_lag_seconds) > 300

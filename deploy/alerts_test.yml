@@ -133,12 +133,24 @@ tests:
       - {series: 'bv_connector_dead_letters{instance="a", connector="incoming"}', values: 0x30}
       - {series: 'bv_connector_failed_total{instance="a", connector="incoming"}', values: 0x20 1x9}
       - {series: 'bv_connector_failed_total{instance="a", connector="rejected long ago"}', values: 7x30}
+      - {series: 'bv_connector_stopped_partitions{instance="a", connector="lost"}', values: 0x20 2x9}
+      - {series: 'bv_connector_stopped_partitions{instance="b", connector="lost"}', values: 0x20 2x9}
+      - {series: 'bv_connector_failing{instance="a", connector="lost"}', values: 0x20 1x9}
+      - {series: 'bv_connector_lag_records{instance="a", connector="down"}', values: 100x30}
+      - {series: 'bv_connector_lag_records{instance="a", connector="paused"}', values: 100x30}
+      - {series: 'bv_connector_delivered_total{instance="a", connector="paused"}', values: 5x30}
+      - {series: 'bv_connector_failed_total{instance="a", connector="paused"}', values: 0x30}
+      - {series: 'bv_connector_lag_records{instance="a", connector="busy"}', values: 100x30}
+      - {series: 'bv_connector_delivered_total{instance="a", connector="busy"}', values: 0+50x30}
+      - {series: 'bv_connector_failed_total{instance="a", connector="busy"}', values: 0x30}
     promql_expr_test:
       - expr: count by (alertname, connector) (ALERTS{alertstate="firing"})
         eval_time: 30m
         exp_samples:
           - {labels: '{alertname="BitVelocityConnectorFailing", connector="down"}', value: 1}
           - {labels: '{alertname="BitVelocityConnectorFailing", connector="moves between nodes"}', value: 1}
+          - {labels: '{alertname="BitVelocityConnectorPositionLost", connector="lost"}', value: 1}
+          - {labels: '{alertname="BitVelocityConnectorStalled", connector="paused"}', value: 1}
           - {labels: '{alertname="BitVelocityConnectorLagging", connector="behind"}', value: 1}
           - {labels: '{alertname="BitVelocityConnectorDeadLetters", connector="outgoing"}', value: 1}
           - {labels: '{alertname="BitVelocityConnectorRejections", connector="incoming"}', value: 1}

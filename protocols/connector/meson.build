@@ -7,8 +7,8 @@ access_sources += files(
   'node/task_thread.cpp', 'outbound/lag.cpp',
 )
 connector_sources += files(
-  'headers.cpp', 'poller.cpp', 'settings.cpp', 'node/service.cpp',
-  'entity/entity_link.cpp', 'entity/incoming_status.cpp', 'entity/undeclared_watch.cpp',
+  'headers.cpp', 'poller.cpp', 'settings.cpp', 'node/erasure_report.cpp', 'node/service.cpp',
+  'entity/entity_link.cpp', 'entity/incoming_status.cpp', 'entity/position_channel.cpp', 'entity/undeclared_watch.cpp',
   'outbound/envelopes.cpp', 'outbound/outgoing_connector.cpp', 'outbound/producer_spans.cpp', 'outbound/stored_position.cpp',
 )
 connector_sources += files(

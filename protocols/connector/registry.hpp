@@ -11,6 +11,8 @@
 
 namespace bv::connector {
 
+class position_channel;
+
 struct outgoing_declaration {
   std::string id;      ///< "kafka.NAME"
   std::string target;  ///< for operators: "topic orders"
@@ -19,12 +21,13 @@ struct outgoing_declaration {
   sink_factory make_sink;
   std::string messaging_system = {}, destination = {};  ///< for spans: "kafka" and the topic
   body_writer write_body = {};                          ///< null: the envelope of `settings`
+  bool applies_erasures = false;  ///< the sink empties the personal fields that it has stored for an erased user
 };
 
 struct incoming_declaration {
   std::string id;              ///< "kafka.NAME"
   std::string target;          ///< for operators: "queue payments"
-  std::function<void()> wake;  ///< called when paused() has changed, on another thread; must not block
+  std::function<void()> wake;  ///< called when paused() or positions() has changed, on another thread; must not block
 };
 
 /// What a node has consumed since it started.
@@ -46,6 +49,8 @@ class incoming_control {
   [[nodiscard]] virtual bool paused() const = 0;
   /// Cheap enough for every turn of a consumer. Of `problem`, operators see the code and the message.
   virtual void update(const incoming_totals& totals, const std::optional<error>& problem) = 0;
+  /// For a broker whose records have stable offsets.
+  virtual position_channel& positions() = 0;
 };
 
 /// Where protocols declare their connectors: edge::node_behind::connectors, in service::equip(). Connectors run from

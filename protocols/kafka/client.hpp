@@ -29,8 +29,9 @@ result<configuration_ptr> make_configuration(const property_map& properties);
 
 /// The problem that operators see for one of librdkafka's errors.
 error problem_of(rd_kafka_resp_err_t code, std::string text);
-/// Of an event of type ERROR. Nothing for a connection error, from which librdkafka recovers by itself.
-std::optional<error> failure_in(rd_kafka_event_t* event);
+result<void> require_success(rd_kafka_resp_err_t code);
+
+class token_source;
 
 /// A librdkafka producer or consumer that reports through events. Its topics, queues and events must be destroyed
 /// before it.
@@ -43,6 +44,11 @@ class client {
   /// after the call.
   static void close_consumer(std::unique_ptr<client> consumer, std::chrono::milliseconds patience);
 
+  ~client();
+
+  /// Of an event of type ERROR. Nothing for a connection error, from which librdkafka recovers by itself.
+  [[nodiscard]] std::optional<error> failure_in(rd_kafka_event_t* event) const;
+
   [[nodiscard]] rd_kafka_t* handle() const { return handle_.get(); }
   /// Delivery reports, rebalances, results of commits, and errors.
   [[nodiscard]] rd_kafka_queue_t* events() const { return events_.get(); }
@@ -50,12 +56,16 @@ class client {
   queue_ptr make_queue();
 
  private:
-  explicit client(client_options options) : options_(std::move(options)) {}
+  client(client_options options, const property_map& properties);
+  void log(bool is_warning, std::string_view facility, std::string_view text);
+  static void on_token_refresh(rd_kafka_t* handle, const char*, void* self);
   static void on_log(const rd_kafka_t* handle, int level, const char* facility, const char* text);
   static void on_event(rd_kafka_t*, void* self);
 
   std::mutex options_guard_;
   client_options options_;
+  std::string login_hint_;
+  std::unique_ptr<token_source> tokens_;  ///< null without a token endpoint; librdkafka's background thread uses it
   std::unique_ptr<rd_kafka_t, deleter<rd_kafka_destroy>> handle_;
   queue_ptr events_;
 };

@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "base/result.hpp"
+#include "protocols/http_client/client.hpp"
 
 namespace bv::kafka {
 
@@ -15,6 +16,7 @@ struct client_options {
   /// Called on librdkafka's threads, with its locks held, when there is something to poll.
   std::function<void()> wake = {};
   std::function<result<std::string>(const std::string& location)> read_secret = {};
+  http_client::options token_requests = {};  ///< the authority and the proxy for an OAuth token endpoint
 };
 
 }  // namespace bv::kafka

@@ -17,6 +17,7 @@ class dead_letter_writer {
   void write(connector::inbound::dead_letter letter, const std::string& topic, std::int32_t partition);
   /// Appends the positions of the records that the broker has stored since the last call.
   connector::sink_status poll(std::vector<connector::inbound::position>& stored);
+  [[nodiscard]] const client& connection() const { return producer_->connection(); }
 
  private:
   struct pending {

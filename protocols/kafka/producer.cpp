@@ -73,7 +73,7 @@ void producer::handle_error(rd_kafka_event_t* event) {
   const auto code = rd_kafka_event_error(event);
   // The first is followed by the report of the rejected batch, which has the cause. The second only counts brokers.
   if (code == RD_KAFKA_RESP_ERR__GAPLESS_GUARANTEE || code == RD_KAFKA_RESP_ERR__ALL_BROKERS_DOWN) return;
-  if (auto problem = failure_in(event); !problem)
+  if (auto problem = client_->failure_in(event); !problem)
     connection_error_ = rd_kafka_event_error_string(event);
   else if (!failure_)
     failure_ = std::move(problem);

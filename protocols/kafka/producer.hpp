@@ -37,6 +37,8 @@ class producer {
   /// Makes the state `failed` for good, with the error of a record.
   void fail(rd_kafka_resp_err_t code);
   [[nodiscard]] bool has_failed() const { return failure_.has_value(); }
+  /// For queries, on any thread.
+  [[nodiscard]] const client& connection() const { return *client_; }
 
  private:
   producer(std::unique_ptr<client> made, std::function<void()> wake)

@@ -6,6 +6,7 @@
 #include "base/schema/validation.hpp"
 #include "protocols/access/config/secrets.hpp"
 #include "protocols/kafka/client.hpp"
+#include "protocols/kafka/token_source.hpp"
 
 namespace bv::kafka {
 namespace {
@@ -22,7 +23,7 @@ constexpr std::array<reserved_properties, 13> reserved{{
     {"ssl.(ca|certificate|key).location", "use [kafka] authority, certificate and key"},
     {"compression.(codec|type)", "use [kafka] compression"},
     {"group.id", "use [kafka.in.NAME] group"},
-    {"auto.offset.reset", "a rebalance would skip records; set the group's offsets with Kafka's tools instead"},
+    {"auto.offset.reset", "a reset would skip or repeat records; use `bv connectors seek` instead"},
     {"(request.required.)?acks|delivery.report.only.error|(message|delivery).timeout.ms|(message.send.max.)?retries",
      "a record counts as delivered only when all in-sync replicas have it, however long that takes"},
     {"enable.(idempotence|gapless.guarantee)|partitioner|queuing.strategy",
@@ -91,7 +92,8 @@ property_map consumer_properties(const settings& kafka, const incoming_settings&
   properties.emplace("session.timeout.ms", "10000");  // how long the partitions of a crashed node are not consumed
   properties.emplace("queued.max.messages.kbytes", "16384");
   properties["group.id"] = incoming.group;
-  properties["auto.offset.reset"] = "earliest";
+  properties["auto.offset.reset"] = "error";
+  properties["enable.partition.eof"] = "true";
   properties["enable.auto.commit"] = "false";
   properties["enable.auto.offset.store"] = "false";
   return properties;
@@ -109,6 +111,7 @@ result<void> check_property(const std::string& name, const std::string& value) {
   if (name == "partition.assignment.strategy" && value != "range" && value != "roundrobin")
     return config::refused("it must be range or roundrobin");
   if (is_secret_property(name)) BV_TRY(access::parse_secret_place(value));
+  if (is_token_property(name)) return check_token_property(name, value);
   if (const auto accepted = make_configuration({{name, value}}); !accepted)
     return config::refused(accepted.error().message);
   return {};

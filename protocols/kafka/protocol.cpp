@@ -6,6 +6,7 @@
 #include "protocols/access/config/secrets.hpp"
 #include "protocols/connector/node/declared_tables.hpp"
 #include "protocols/edge/door/door.hpp"
+#include "protocols/http_client/guard.hpp"
 #include "protocols/kafka/event_sink.hpp"
 #include "protocols/kafka/incoming_connector.hpp"
 
@@ -56,7 +57,9 @@ class kafka_service final : public edge::service {
                     bool is_warning, std::string_view facility, std::string_view text) {
                   (is_warning ? warn : info)(text, {{"connector", id}, {"librdkafka", std::string(facility)}});
                 },
-            .read_secret = [secrets = secrets_](const std::string& location) { return secrets->read(location); }};
+            .read_secret = [secrets = secrets_](const std::string& location) { return secrets->read(location); },
+            .token_requests = {.authority = environment_.config.of<access::settings>().authority,
+                               .proxy = environment_.config.of<http_client::outbound_settings>().proxy}};
   }
 
   const edge::environment environment_;

@@ -7,6 +7,7 @@
 #include "protocols/access/config/secrets.hpp"
 #include "protocols/http_client/client.hpp"
 #include "protocols/kafka/properties.hpp"
+#include "protocols/kafka/token_source.hpp"
 
 namespace bv::kafka {
 namespace {
@@ -141,10 +142,13 @@ config::key property_key(const std::string& name, config::kind written) {
 config::problems check_properties(const config::values& all) {
   const auto& kafka = all.of<settings>();
   problem_list problems{check_property_combination(kafka)};
-  for (const auto& [name, value] : kafka.properties)
+  for (const auto& [name, value] : kafka.properties) {
+    problems.require(!is_token_property(name) || kafka.sasl == "OAUTHBEARER", name,
+                     "it needs [kafka] sasl = \"oauthbearer\"");
     problems.require(
         !is_secret_property(name) || !value.starts_with("vault:") || !all.of<access::vault_settings>().url.empty(),
         name, "the config has no [vault]");
+  }
   return problems.found;
 }
 
@@ -164,6 +168,17 @@ result<config::table> kafka_subtable(const std::string& name) {
     return config::refused("its tables are [kafka.out.NAME], [kafka.in.NAME] and [kafka.properties]");
   }
   return made;
+}
+
+/// Either the node fetches tokens, or librdkafka makes unsigned ones for a development broker.
+void check_token_origin(const settings& kafka, problem_list& problems) {
+  const auto has = [&kafka](const char* name) { return kafka.properties.contains(name); };
+  const auto unsigned_tokens = kafka.properties.find("enable.sasl.oauthbearer.unsecure.jwt");
+  if (unsigned_tokens != kafka.properties.end() && unsigned_tokens->second != "false")
+    return problems.require(!has(token_endpoint_property), "sasl", "unsigned tokens exclude a token endpoint");
+  problems.require(has(token_endpoint_property) && has(client_id_property) && has(client_secret_property), "sasl",
+                   std::string("it needs the properties ") + token_endpoint_property + ", " + client_id_property +
+                       " and " + client_secret_property);
 }
 
 config::problems check_connection(const config::values& all) {
@@ -188,6 +203,7 @@ config::problems check_connection(const config::values& all) {
                    "it needs sasl = \"plain\", \"scram-sha-256\" or \"scram-sha-512\"");
   problems.require(!kafka.password.starts_with("vault:") || !all.of<access::vault_settings>().url.empty(), "password",
                    "the config has no [vault]");
+  if (kafka.sasl == "OAUTHBEARER") check_token_origin(kafka, problems);
   return problems.found;
 }
 

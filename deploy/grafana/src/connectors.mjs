@@ -20,6 +20,7 @@ export default dashboard("Connectors and devices", {
     graph("Age of the oldest undelivered event", "s", { "{{connector}}": byConnector("bv_connector_lag_seconds") }),
     graph("Backlog", "short", {
       "{{connector}}: log events": byConnector("bv_connector_lag_events"),
+      "{{connector}}: incoming records": `sum by (connector) (bv_connector_lag_records{${JOB}})`,
       "{{connector}}: entities in retry": byConnector("bv_connector_retrying"),
     }),
   ],

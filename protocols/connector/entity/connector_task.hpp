@@ -21,12 +21,15 @@ struct connector_host {
   /// Writes a line to the node's log. `problem` is null if it is not a warning.
   std::function<void(std::string_view message, const std::string& connector, const error* problem)> log;
   runtime::tracer* tracer = nullptr;  ///< may be null
+  /// Whether every node of the cluster can read the positions of incoming connectors. Threads: any.
+  std::function<bool()> can_store_positions = [] { return true; };
 };
 
 /// What a node has done for one connector since it started.
 struct connector_figures {
   std::uint64_t delivered = 0, failed = 0, losses = 0;
   bool failing = false;
+  std::optional<std::uint64_t> lag_records = {};  ///< at present; only of a consumer that measures it
 };
 
 /// Work that is done in turns, without a thread or clock of its own. Its constructor takes a function `wake`, which it

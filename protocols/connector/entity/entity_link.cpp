@@ -26,7 +26,7 @@ constexpr std::size_t problem_code_bytes_max = 100, problem_message_bytes_max = 
 runtime::event_interest control_events() {
   using namespace model;
   return runtime::interest_in<contract, declared, undeclared, paused, resumed, replay_started, replay_cancelled,
-                              dead_letters_discarded, removed, problem_changed>();
+                              dead_letters_discarded, removed, problem_changed, positions_moved>();
 }
 
 entity_key entity_of(std::string_view connector_id) {

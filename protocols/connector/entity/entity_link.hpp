@@ -11,7 +11,7 @@
 
 namespace bv::connector {
 
-/// All events of `bv_connector` except progress and counters.
+/// All events of `bv_connector` except progress, counters and stored positions.
 runtime::event_interest control_events();
 
 entity_key entity_of(std::string_view connector_id);

@@ -8,7 +8,7 @@
 namespace bv::connector {
 namespace {
 
-constexpr duration count_interval = std::chrono::seconds{1};
+constexpr duration count_interval = std::chrono::seconds{1}, feature_level_check_interval = std::chrono::seconds{1};
 /// The delay between two warnings about dead letters doubles within these limits.
 constexpr backoff warning_backoff{std::chrono::seconds{1}, std::chrono::hours{1}};
 /// If a warning has been possible but unnecessary for this long, the delay starts again at its minimum.
@@ -33,20 +33,24 @@ incoming_status::incoming_status(const connector_host& host, incoming_declaratio
       channel_(std::move(channel)),
       link_(host, declared_.id,
             {.declaration = {.direction = model::bv_connector_direction::incoming, .target = declared_.target}}, wake) {
+  channel_->positions_.set_wake(wake);
   const std::lock_guard lock(channel_->mutex_);
   channel_->wake_ = wake;
 }
 
 incoming_status::~incoming_status() {
+  channel_->positions_.set_wake({});
   const std::lock_guard lock(channel_->mutex_);
   channel_->wake_ = {};
 }
 
 std::optional<timestamp> incoming_status::turn(timestamp now) {
+  auto& positions = channel_->positions_;
   link_.receive(now);
+  auto due = check_feature_level(now);
   if (link_.take_new_state()) {
-    const bool paused = link_.state().paused;
-    if (channel_->paused_.exchange(paused) != paused && declared_.wake && !ending_) declared_.wake();
+    const bool paused = link_.state().paused, has_new_table = positions.publish(link_.state());
+    if (channel_->paused_.exchange(paused) != paused || has_new_table) wake_consumer();
   }
   {
     const std::lock_guard lock(channel_->mutex_);
@@ -54,19 +58,38 @@ std::optional<timestamp> incoming_status::turn(timestamp now) {
     channel_->count_due_ = totals_ != counted_;
     link_.set_problem(channel_->problem_);
   }
-  auto due = link_.advance();
-  keep_earliest(due, warn_of_dead_letters(now));
-  if (totals_ == counted_ || !link_.can_send()) return due;
-  if (now < counted_at_ + count_interval && !ending_) {
-    keep_earliest(due, counted_at_ + count_interval);
-    return due;
+  for (const auto& loss : positions.take_losses()) {
+    ++losses_;
+    host_.log("a connector has lost its position", link_.id(), &loss);
   }
+  positions.start_read(link_);
+  keep_earliest(due, link_.advance());
+  keep_earliest(due, warn_of_dead_letters(now));
+  keep_earliest(due, send_count(now));
+  positions.start_store(link_, [this] { wake_consumer(); });
+  return due;
+}
+
+void incoming_status::wake_consumer() const {
+  if (declared_.wake && !ending_) declared_.wake();
+}
+
+std::optional<timestamp> incoming_status::check_feature_level(timestamp now) {
+  if (channel_->positions_.can_store()) return std::nullopt;
+  if (!host_.can_store_positions()) return now + feature_level_check_interval;
+  channel_->positions_.allow_storing();
+  return std::nullopt;
+}
+
+std::optional<timestamp> incoming_status::send_count(timestamp now) {
+  if (totals_ == counted_ || !link_.can_send()) return std::nullopt;
+  if (now < counted_at_ + count_interval && !ending_) return counted_at_ + count_interval;
   counted_at_ = now;
   link_.send(model::count{totals_.committed - counted_.committed, totals_.dead_letters - counted_.dead_letters},
              [this, sent = totals_](const auto& receipt) {
                if (receipt) counted_ = sent;
              });
-  return due;
+  return std::nullopt;
 }
 
 std::optional<timestamp> incoming_status::warn_of_dead_letters(timestamp now) {
@@ -85,7 +108,11 @@ std::optional<timestamp> incoming_status::warn_of_dead_letters(timestamp now) {
 }
 
 connector_figures incoming_status::figures() const {
-  return {.delivered = totals_.committed, .failed = totals_.dead_letters, .failing = link_.is_failing()};
+  return {.delivered = totals_.committed,
+          .failed = totals_.dead_letters,
+          .losses = losses_,
+          .failing = link_.is_failing(),
+          .lag_records = channel_->positions_.lag_records()};
 }
 
 }  // namespace bv::connector

@@ -7,11 +7,13 @@
 #include "base/hash.hpp"
 #include "protocols/connector/entity/incoming_status.hpp"
 #include "protocols/connector/entity/undeclared_watch.hpp"
+#include "protocols/connector/node/erasure_report.hpp"
 #include "protocols/connector/node/task_thread.hpp"
 #include "protocols/connector/outbound/lag.hpp"
 #include "protocols/connector/outbound/outgoing_connector.hpp"
 #include "protocols/edge/door/door.hpp"
 #include "protocols/edge/personal/stored_data.hpp"
+#include "runtime/upgrading.hpp"
 
 namespace bv::connector {
 namespace {
@@ -40,6 +42,10 @@ class connector_service final : public edge::service, public registry {
                                  started_at_,
                                  std::bind_front(&connector_service::write_log, this),
                                  options.guarded.tracer});
+    if (node.others)
+      host_->can_store_positions = [cluster = node.cluster] {
+        return cluster().feature_level >= runtime::level_after_0_3;
+      };
     return {};
   }
 
@@ -48,6 +54,7 @@ class connector_service final : public edge::service, public registry {
     auto resolved = declaration_of(declared, *contracts_);
     if (!resolved)
       return config::refused("the events of the connector " + declared.id + ": " + resolved.error().message);
+    erasure_report_.add(declared, *contracts_);
     const auto seed = hash64(declared.id) + static_cast<std::uint64_t>(started_at_.ns);
     makers_[declared.id] = [this, declared, resolved = *std::move(resolved), seed](std::function<void()> wake) {
       return std::make_unique<outgoing_connector>(*host_, declared, resolved, seed, std::move(wake));
@@ -76,6 +83,10 @@ class connector_service final : public edge::service, public registry {
       return std::make_unique<undeclared_watch>(*host_, *list_, declared, std::move(wake));
     });
     return {};
+  }
+
+  void offer(std::vector<std::unique_ptr<admin::operation>>& operations) override {
+    erasure_report_.extend(operations);
   }
 
   void measure(edge::metrics& page) const override {
@@ -134,8 +145,13 @@ class connector_service final : public edge::service, public registry {
                   "connector", values(&connector_figures::delivered));
     page.counters("connector_failed_total", "Events that the broker rejected, or incoming records dead-lettered.",
                   "connector", values(&connector_figures::failed));
-    page.counters("connector_losses_total", "Times that retention dropped events before the connector sent them.",
-                  "connector", values(&connector_figures::losses));
+    page.counters("connector_losses_total",
+                  "Times that retention dropped unsent events, or a partition lost its position.", "connector",
+                  values(&connector_figures::losses));
+    edge::metrics::labelled lags;
+    for (const auto& [id, counted] : own)
+      if (counted.lag_records) lags.emplace_back(id, static_cast<double>(*counted.lag_records));
+    page.gauges("connector_lag_records", "Incoming records that wait in this node's partitions.", "connector", lags);
   }
 
   static void measure_states(edge::metrics& page, const std::vector<connector_row>& rows) {
@@ -154,6 +170,8 @@ class connector_service final : public edge::service, public registry {
     });
     add("connector_dead_letters", "Events that wait to be replayed or discarded.", &connector_row::dead_letters);
     add("connector_retrying", "Entities whose events are queued behind a failed delivery.", &connector_row::retrying);
+    add("connector_stopped_partitions", "Partitions that have lost their position and wait for a seek.",
+        &connector_row::stopped_partitions);
     add("connector_paused", "1 while the connector is paused.", [](const auto& row) { return row.status == paused; });
     add("connector_undeclared", "1 if the connector is no longer in the config file.",
         [](const auto& row) { return row.status == undeclared; });
@@ -165,6 +183,7 @@ class connector_service final : public edge::service, public registry {
   std::optional<edge::contract_book> contracts_;
   std::optional<connector_host> host_;
   std::map<std::string, task_thread::task_maker> makers_;
+  erasure_report erasure_report_;
 
   mutable std::mutex mutex_;  ///< of the next two, which only serve() changes
   std::map<std::string, std::unique_ptr<task_thread>> threads_;

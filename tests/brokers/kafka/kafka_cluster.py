@@ -14,6 +14,7 @@ REAL_BROKERS = os.environ.get("BV_E2E_KAFKA_BROKERS", "")
 TIMEOUT_S = 60
 # From Kafka's protocol guide.
 PRODUCE, FETCH, OFFSET_COMMIT = 0, 1, 8
+OFFSET_OUT_OF_RANGE, NOT_LEADER = 1, 6
 UNKNOWN_TOPIC, MESSAGE_TOO_LARGE, TOPIC_AUTHORIZATION_FAILED, GROUP_AUTHORIZATION_FAILED, OFFSET_METADATA_TOO_LARGE = 3, 10, 29, 30, 12
 
 needs_mock = unittest.skipIf(REAL_BROKERS, "it controls the mock cluster")
@@ -33,12 +34,14 @@ for function_name, returned, parameters in (
         ("topic_partition_list_new", c_void_p, [c_int]),
         ("topic_partition_list_add", POINTER(TopicPartition), [c_void_p, c_char_p, c_int32]),
         ("topic_partition_list_destroy", None, [c_void_p]),
+        ("commit", c_int, [c_void_p, c_void_p, c_int]),
         ("committed", c_int, [c_void_p, c_void_p, c_int]),
         ("mock_cluster_new", c_void_p, [c_void_p, c_int]),
         ("mock_cluster_destroy", None, [c_void_p]),
         ("mock_cluster_bootstraps", c_char_p, [c_void_p]),
         ("mock_topic_create", c_int, [c_void_p, c_char_p, c_int, c_int]),
         ("mock_topic_set_error", None, [c_void_p, c_char_p, c_int]),
+        ("mock_partition_set_leader", c_int, [c_void_p, c_char_p, c_int32, c_int32]),
         ("mock_push_request_errors_array", None, [c_void_p, c_int16, c_size_t, POINTER(c_int)]),
         ("mock_clear_request_errors", None, [c_void_p, c_int16]),
         ("mock_broker_set_down", c_int, [c_void_p, c_int32]),
@@ -133,6 +136,18 @@ class KafkaCluster:
         rdkafka.rd_kafka_topic_partition_list_destroy(offsets)
         assert code == 0, code
         return total
+
+    def commit(self, group: str, topic: str, partition: int, offset: int) -> None:
+        """For a group that has no members."""
+        offsets = rdkafka.rd_kafka_topic_partition_list_new(1)
+        rdkafka.rd_kafka_topic_partition_list_add(offsets, topic.encode(), partition).contents.offset = offset
+        code = rdkafka.rd_kafka_commit(self.observer(group), offsets, 0)
+        rdkafka.rd_kafka_topic_partition_list_destroy(offsets)
+        assert code == 0, code
+
+    def set_leader(self, topic: str, partition: int, broker: int) -> None:
+        """-1 leaves the partition without a leader."""
+        assert rdkafka.rd_kafka_mock_partition_set_leader(self.mock, topic.encode(), partition, broker) == 0
 
     def set_up(self, is_up: bool) -> None:
         if not self.mock:

@@ -4,6 +4,8 @@ kafka_test = {'suite': 'brokers', 'depends': [bv, kafka_modules], 'timeout': 900
   'env': broker_environment + {'KAFKA_MODULES': meson.current_build_dir() / 'node_modules'}}
 test('kafka outgoing', python, args: files('outgoing_test.py'), kwargs: kafka_test)
 test('kafka incoming', python, args: files('incoming_test.py'), kwargs: kafka_test)
+test('kafka positions', python, args: files('positions_test.py'), kwargs: kafka_test)
+test('kafka oauth', python, args: files('oauth_test.py'), kwargs: kafka_test)
 test('kafka tracing', python, args: files('tracing_test.py'), kwargs: kafka_test)
 test('kafka records', python, args: files('records_test.py'), kwargs: kafka_test)
 test('kafka faults', python, args: files('faults_test.py'), kwargs: kafka_test)

@@ -1,10 +1,11 @@
 """What other Kafka clients see of our events, and what operators see when the broker does not take them."""
 import json
+import subprocess
 import unittest
 
 from bv_node import Node, eventually
 from kafka_case import KafkaCase, connector, wait_for_problem
-from kafka_cluster import MESSAGE_TOO_LARGE, PRODUCE, TOPIC_AUTHORIZATION_FAILED, UNKNOWN_TOPIC, needs_mock
+from kafka_cluster import MESSAGE_TOO_LARGE, PRODUCE, TOPIC_AUTHORIZATION_FAILED, UNKNOWN_TOPIC, needs_mock, rdkafka
 from secure_listener import SecureListener, make_certificate
 
 TRACE = "4bf92f3577b34da6a3ce929d0e0e4736"
@@ -44,6 +45,16 @@ class OutgoingTest(KafkaCase):
         self.assertEqual([json.loads(own["payload"])["eventId"], json.loads(structured["payload"])["id"], binary["headers"]["ce_id"]],
                          [logged["eventId"]] * 3)
         self.assertEqual(json.loads(binary["payload"]), logged["payload"])
+
+    def test_each_codec_compresses(self) -> None:
+        for codec in ("gzip", "snappy", "lz4", "zstd"):
+            topic = self.kafka.create_topic(codec, 1)
+            node = self.start_node(self.kafka.table(f'compression = "{codec}"', 'debug = "msg"') + outgoing(codec, topic))
+            self.add_item(node, "a" * 60)  # librdkafka sends a batch uncompressed unless it shrinks
+            [record] = self.wait_for_records(topic, 1)
+            self.assertEqual(record["key"], "cart/" + "a" * 60)
+            self.assertRegex(node.log, rf"Produce MessageSet with 1 message.*, {codec}\)")
+            self.assertEqual(node.stop(), 0)
 
     def test_card_tokens_do_not_reach_the_broker(self) -> None:
         topics = {value: self.kafka.create_topic(f"personal-{value}") for value in ("false", "true")}
@@ -108,17 +119,21 @@ class OutgoingTest(KafkaCase):
 class SecurityTest(KafkaCase):
     broker_count = 1
 
-    def start_secured(self, sasl: str, password: str, trusted: str = "broker.pem") -> Node:
+    def start_secured(self, sasl: str, password: str, trusted: str = "broker.pem", key_password: str = "") -> Node:
         client = make_certificate(self.folder / "client.pem")
         listener = SecureListener(self.kafka.brokers, make_certificate(self.folder / "broker.pem"), "shop", "hunter2", client)
         self.addCleanup(listener.close)
         (self.folder / "password").write_text(password)
-        keys = (f'tls = true\nauthority = "{self.folder / trusted}"\ncertificate = "{client}"\nkey = "{client}"\n'
+        key, properties = client, ""
+        if key_password:
+            key, properties = self.folder / "client.key", '"ssl.key.password" = "env:KEY_PASSWORD"'
+            subprocess.run(["openssl", "pkey", "-in", client, "-aes256", "-passout", f"pass:{key_password}", "-out", key], check=True)
+        keys = (f'tls = true\nauthority = "{self.folder / trusted}"\ncertificate = "{client}"\nkey = "{key}"\n'
                 f'sasl = "{sasl}"\nusername = "shop"\npassword = "file:{self.folder / "password"}"')
         incoming = ('[kafka.in.commands]\ntopics = ["commands"]\ngroup = "shop"\ndead_letter_topic = "dead"\n'
                     'principal = "partner"\nscopes = ["cart:manage:any"]\n')
-        node = self.start_node(self.kafka.table(keys) + outgoing("carts", self.kafka.create_topic("carts")) + incoming,
-                               BV_KAFKA_BROKERS=f"127.0.0.1:{listener.port}")
+        node = self.start_node(self.kafka.table(keys, properties) + outgoing("carts", self.kafka.create_topic("carts")) + incoming,
+                               BV_KAFKA_BROKERS=f"127.0.0.1:{listener.port}", KEY_PASSWORD=key_password)
         self.add_item(node, "ada")
         return node
 
@@ -126,10 +141,17 @@ class SecurityTest(KafkaCase):
         node = self.start_secured("scram-sha-512", "hunter1")
         for name in ("carts", "commands"):
             wait_for_problem(node, name, "kafka_authentication_failed")
+        if rdkafka.rd_kafka_version() < 0x02060100:
+            self.assertIn("SCRAM with Kafka 4 needs librdkafka 2.6.1", connector(node, "carts")["problem"]["message"])
         (self.folder / "password").write_text("hunter2")
         self.wait_for_records("carts", 1)
         for name in ("carts", "commands"):
             wait_for_problem(node, name, None)
+        self.assertNotIn("hunter", node.log)
+
+    def test_scram_sha_256_and_an_encrypted_key(self) -> None:
+        node = self.start_secured("scram-sha-256", "hunter2", key_password="hunter3")
+        self.wait_for_records("carts", 1)
         self.assertNotIn("hunter", node.log)
 
     def test_a_broker_with_another_certificate_gets_nothing(self) -> None:

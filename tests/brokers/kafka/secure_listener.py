@@ -1,4 +1,5 @@
-"""TLS and SASL in front of a mock cluster of one broker, which has neither. SCRAM is that of RFC 5802."""
+"""TLS and SASL in front of a mock cluster of one broker, which has neither. SCRAM is that of RFC 5802, and
+OAUTHBEARER that of RFC 7628."""
 import base64
 import contextlib
 import hashlib
@@ -9,12 +10,14 @@ import ssl
 import struct
 import subprocess
 import threading
-from collections.abc import Generator
+from collections.abc import Callable, Generator
 from io import BufferedIOBase
 from pathlib import Path
 
 METADATA, FIND_COORDINATOR, SASL_HANDSHAKE, API_VERSIONS, SASL_AUTHENTICATE = 3, 10, 17, 18, 36
 SASL_AUTHENTICATION_FAILED = 58
+
+TokenCheck = Callable[[str, dict[str, str]], bool]  # of a token and the SASL extensions
 
 
 def make_certificate(path: Path) -> Path:
@@ -35,11 +38,14 @@ def sized(data: bytes) -> bytes:
     return struct.pack(">i", len(data)) + data
 
 
-def authenticate(mechanism: bytes, username: bytes, password: bytes) -> Generator[bytes, bytes, bytes | None]:
+def authenticate(mechanism: bytes, username: bytes, password: bytes, accepts_token: TokenCheck | None) -> Generator[bytes, bytes, bytes | None]:
     """Receives the client's messages and yields the server's. Returns the last one, or None for wrong credentials."""
     first = yield b""
     if mechanism == b"PLAIN":
         return b"" if first.split(b"\0")[1:] == [username, password] else None
+    if mechanism == b"OAUTHBEARER":
+        fields = dict(field.split("=", 1) for field in first.decode().split("\x01")[1:-2])
+        return b"" if accepts_token and accepts_token(fields.pop("auth").removeprefix("Bearer "), fields) else None
     digest, bare = mechanism.removeprefix(b"SCRAM-").replace(b"-", b"").decode(), first.removeprefix(b"n,,")
     challenge = b"r=" + bare.partition(b",r=")[2] + b"server,s=" + base64.b64encode(b"salt") + b",i=4096"
     final, _, proof = (yield challenge).partition(b",p=")
@@ -54,10 +60,11 @@ def authenticate(mechanism: bytes, username: bytes, password: bytes) -> Generato
 class SecureListener(socketserver.ThreadingTCPServer):
     daemon_threads = True
 
-    def __init__(self, broker: str, certificate: Path, username: str, password: str, client_authority: Path | None = None) -> None:
+    def __init__(self, broker: str, certificate: Path, username: str, password: str, client_authority: Path | None = None,
+                 accepts_token: TokenCheck | None = None) -> None:
         super().__init__(("127.0.0.1", 0), socketserver.BaseRequestHandler)
         self.broker_port, self.port = int(broker.rpartition(":")[2]), self.server_address[1]
-        self.username, self.password = username, password
+        self.username, self.password, self.accepts_token = username, password, accepts_token
         self.tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
         self.tls.load_cert_chain(certificate)
         if client_authority:
@@ -81,7 +88,7 @@ class SecureListener(socketserver.ThreadingTCPServer):
             api, _, _, client_id_size = struct.unpack_from(">hhih", frame)
             correlation, body = frame[4:8], frame[10 + client_id_size:]
             if api == SASL_HANDSHAKE:
-                exchange = authenticate(body[2:], self.username.encode(), self.password.encode())
+                exchange = authenticate(body[2:], self.username.encode(), self.password.encode(), self.accepts_token)
                 next(exchange)
                 response = correlation + struct.pack(">hi", 0, 1) + body
             elif api == SASL_AUTHENTICATE:

@@ -14,13 +14,14 @@ class TracingTest(KafkaCase):
                         f'[kafka.in.partner]\ntopics = ["{commands}"]\ngroup = "{commands}-group"\ndead_letter_topic = "{dead}"\n'
                         'principal = "partner"\nscopes = ["cart:manage:any"]\n')
         self.kafka.produce(commands, [("cart/ada", b"{")], "-H", f"traceparent={invalid.header}")
-        self.kafka.produce(commands, [add_item_record("ada")], "-H", f"traceparent={valid.header}")
+        self.kafka.produce(commands, [add_item_record("ada")], "-H", f"traceparent={valid.header}", "-H", f"tracestate={valid.state}")
 
         [record] = self.wait_for_records(events, 1)
         consumer, producer = collector.entry_span(valid), collector.span_of(record["headers"]["traceparent"])
         self.assertEqual([(span["kind"], span["name"], span["tags"]["messaging.system"]) for span in (consumer, producer)],
                          [("CONSUMER", f"process {commands}", "kafka"), ("PRODUCER", f"send {events}", "kafka")])
         collector.wait_for_path(producer, consumer)
+        self.assertEqual(record["headers"]["tracestate"], valid.state)
         self.assertEqual(collector.entry_span(invalid)["tags"]["bv.rejection"], "malformed_json")
 
 

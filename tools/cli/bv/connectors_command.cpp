@@ -45,6 +45,11 @@ void add_connector_commands(CLI::App& app, invocation& call) {
               run_connectors_resume);
   add_replay_window(*add_with_id(connectors, "replay", "Send past events again", run_connectors_replay), *options);
   add_with_id(connectors, "cancel-replay", "Stop the running replay", run_connectors_cancel_replay);
+  auto* seek =
+      add_with_id(connectors, "seek", "Move an incoming Kafka connector's position, or resume a stopped partition",
+                  run_connectors_seek);
+  seek->add_option("partition", options->partition, "TOPIC/NUMBER; default: all stopped partitions");
+  seek->add_option("--to", options->to, "oldest, end, or the offset of the next record to apply")->required();
   add_with_id(connectors, "delete", "Delete a connector that the config no longer has, or a webhook endpoint",
               run_connectors_delete);
 

@@ -62,7 +62,7 @@ json::object row_of_webhook(const json::object& endpoint) {
   return row;
 }
 
-/// The connector's row, with its replay, retries and last loss.
+/// The connector's row, with its replay, retries, last loss and partitions.
 result<json::object> connector_details(rpc::node_client& node, const connector_options& options,
                                        const client_manner& how) {
   BV_ASSIGN(const auto state, read_connector(node, options, how));
@@ -85,6 +85,7 @@ result<json::object> connector_details(rpc::node_client& node, const connector_o
   for (const auto& retry : state.at("replayed").at("retries").as_array()) retries.push_back(retry);
   details["retries"] = std::move(retries);
   details["lastLoss"] = state.at("lastLoss");
+  if (const auto* const partitions = state.if_contains("partitions")) details["partitions"] = *partitions;
   return details;
 }
 
@@ -121,6 +122,14 @@ std::string replay_text(const json::object& window) {
   return text;
 }
 
+std::string partition_position_text(const json::object& partition) {
+  if (const auto start = text_field(partition, "start"); start != "offset")
+    return std::string("moving to ").append(start);
+  const auto offset = "offset " + json::serialize(partition.at("offset"));
+  const auto* const stop = partition.if_contains("stop");
+  return stop ? ("stopped at " + offset + ": ").append(text_field(stop->as_object(), "reason")) : offset;
+}
+
 json::object connector_summary(const json::object& details) {
   json::object summary;
   const auto copy = [&summary](const json::object& from, std::string_view name, std::string_view label) {
@@ -138,6 +147,9 @@ json::object connector_summary(const json::object& details) {
   }
   copy(details, "delivered", is_incoming_row(details) ? "committed" : "delivered");
   copy(details, "failed", is_incoming_row(details) ? "dead letters" : "failed");
+  if (const auto* const partitions = details.if_contains("partitions"))
+    for (const auto& partition : partitions->as_array())
+      summary[text_field(partition.as_object(), "id")] = partition_position_text(partition.as_object());
   if (is_incoming_row(details)) return summary;
   copy(details, "deadLetters", "dead letters");
   copy(details, "lagEvents", "lag");
@@ -203,6 +215,14 @@ result<void> run_connectors_replay(rpc::node_client& node, const connector_optio
 result<void> run_connectors_cancel_replay(rpc::node_client& node, const connector_options& options,
                                           const client_manner& how) {
   return ask_connector(node, options, "cancelReplay", {}, how);
+}
+
+result<void> run_connectors_seek(rpc::node_client& node, const connector_options& options, const client_manner& how) {
+  if (names_webhook(options))
+    return failure(error_kind::not_found, "partition_unknown", "only an incoming Kafka connector has partitions");
+  json::object fields{{"to", options.to}};
+  if (!options.partition.empty()) fields["partition"] = options.partition;
+  return ask_connector(node, options, "seek", fields, how);
 }
 
 result<void> run_connectors_delete(rpc::node_client& node, const connector_options& options, const client_manner& how) {

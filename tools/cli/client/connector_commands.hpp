@@ -16,6 +16,8 @@ struct connector_options {
   bool from_beginning = false;
   std::vector<std::string> event_ids;  ///< of dead letters; empty: all
   bool all = false;                    ///< confirms a discard without event IDs
+  std::string partition;               ///< "TOPIC/NUMBER"; empty: all stopped partitions
+  std::string to;                      ///< "oldest", "end" or an offset
   std::size_t count_max = 100;
 };
 
@@ -30,6 +32,7 @@ result<void> run_connectors_resume(rpc::node_client& node, const connector_optio
 result<void> run_connectors_replay(rpc::node_client& node, const connector_options& options, const client_manner& how);
 result<void> run_connectors_cancel_replay(rpc::node_client& node, const connector_options& options,
                                           const client_manner& how);
+result<void> run_connectors_seek(rpc::node_client& node, const connector_options& options, const client_manner& how);
 result<void> run_connectors_delete(rpc::node_client& node, const connector_options& options, const client_manner& how);
 
 result<void> run_connectors_dead_letters(rpc::node_client& node, const connector_options& options,

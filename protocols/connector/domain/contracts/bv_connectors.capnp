@@ -25,6 +25,7 @@ struct BvConnectorRow {
   lagEvents @12 :UInt64 $Bv.doc("Log events of any type, from each shard's first undelivered event on. 0 if the connector has caught up.");
   oldestPendingAt @13 :Int64 $Bv.instant $Bv.doc("The time of the oldest undelivered event after the cursor.");
   declaration @14 :Connector.Declaration $Bv.internal;
+  stoppedPartitions @15 :UInt32 $Bv.doc("Partitions of an incoming connector that have lost their position and wait for a seek.");
 }
 
 struct ListBvConnectors $Bv.doc("All connectors, with their lag.")

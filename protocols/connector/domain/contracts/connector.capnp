@@ -1,5 +1,6 @@
 # The durable state of a connection to a message broker (docs/api/connectors.md). The config file declares it. An
 # outgoing connector's queue is the journal: it stores only a cursor, the entities that await a retry, and dead letters.
+# An incoming Kafka connector stores its position in each partition.
 @0xd3a41c7be85f2096;
 
 using Cxx = import "/capnp/c++.capnp";
@@ -63,6 +64,25 @@ struct ReplayWindow {
   ids @4 :List(Text) $Bv.doc("The selected dead letters; empty for all.");
 }
 
+enum PartitionStart { offset @0; oldest @1; end @2; }
+
+struct PartitionStop $Bv.doc("Why a partition's position is lost, and which offsets the broker had then.") {
+  reason @0 :Text;
+  oldestOffset @1 :Int64;
+  endOffset @2 :Int64;
+  at @3 :Int64 $Bv.instant;
+}
+
+struct Partition $Bv.doc("The position of an incoming connector in one partition of a Kafka topic.") {
+  id @0 :Text $Bv.doc("TOPIC/NUMBER.");
+  offset @1 :Int64 $Bv.doc("Each record before this offset was applied, is a dead letter or was skipped by a seek.");
+  start @2 :PartitionStart $Bv.doc("Where reading continues. After a seek, it is oldest or end until a node has looked up that offset.");
+  stop @3 :PartitionStop $Bv.optional $Bv.doc("Present while the partition waits for a seek.");
+  epoch @4 :UInt64 $Bv.internal;  # the number of seeks
+  lastOffset @5 :Int64 $Bv.internal;  # of the last finished record; -1 if none is known
+  lastFingerprint @6 :UInt64 $Bv.internal;
+}
+
 struct State $Bv.doc("A connector and its progress. GET /api/bv/connectors also shows its lag.")
     $Bv.route(method = "GET", path = "/api/bv/connectors/{id}") $Bv.scope("bv_connector:read")
     $Bv.grants(role = "staff", scopes = ["bv_connector:read"]) {
@@ -80,6 +100,7 @@ struct State $Bv.doc("A connector and its progress. GET /api/bv/connectors also 
   lastLoss @11 :Text $Bv.doc("The events that retention last deleted before delivery, if any.");
   round @12 :UInt64 $Bv.internal;
   removed @13 :Bool $Bv.tombstone;
+  partitions @14 :List(Partition) $Bv.key("id") $Bv.doc("Of an incoming Kafka connector.");
 }
 
 struct Pause {}
@@ -98,6 +119,10 @@ struct DiscardDeadLetters {
   ids @0 :List(Text) $Bv.optional $Bv.ifAbsent("all dead letters") $Bv.minLength(1) $Bv.maxLength(1000) $Bv.example("[\"3-1041\"]");
 }
 struct Remove {}
+struct Seek {
+  partition @0 :Text $Bv.optional $Bv.ifAbsent("all stopped partitions") $Bv.maxLength(260) $Bv.example("\"commands/3\"") $Bv.doc("TOPIC/NUMBER.");
+  to @1 :Text $Bv.pattern("oldest|end|[0-9]{1,18}") $Bv.example("\"oldest\"") $Bv.doc("oldest, end, or the offset of the next record to apply.");
+}
 
 struct Declare {
   declaration @0 :Declaration;
@@ -117,15 +142,18 @@ struct Report $Bv.doc("The delivery worker's progress since its last report.") {
 }
 struct Count { committed @0 :UInt64; deadLetters @1 :UInt64; }
 struct SetProblem { problem @0 :BvConnectorProblem $Bv.optional; }
+struct StorePositions { partitions @0 :List(Partition); }
 
 const connectorUnknown :Bv.Rejection = (code = "connector_unknown", why = "There is no such connector.");
-const connectorIncoming :Bv.Rejection = (code = "connector_incoming", why = "An incoming connector's position and dead letters are in the broker.");
+const connectorIncoming :Bv.Rejection = (code = "connector_incoming", why = "An incoming connector's records and dead letters are in the broker.");
 const connectorDeclared :Bv.Rejection = (code = "connector_declared", why = "The config file still has this connector.");
 const badCursor :Bv.Rejection = (code = "bad_cursor", why = "The cursor does not belong to this event log.");
 const replayUnbounded :Bv.Rejection = (code = "replay_unbounded", why = "A replay requires one of after, since and fromBeginning.");
 const replayRunning :Bv.Rejection = (code = "replay_running", why = "Another replay is running. Wait for it, or cancel it.");
 const windowEmpty :Bv.Rejection = (code = "window_empty", why = "The window ends before it begins.");
 const deadLetterUnknown :Bv.Rejection = (code = "dead_letter_unknown", why = "The connector has no dead letter with this ID.");
+const partitionUnknown :Bv.Rejection = (code = "partition_unknown", why = "The connector has no position in this partition, or no stopped partition.");
+const partitionRequired :Bv.Rejection = (code = "partition_required", why = "An offset applies to one partition, which must be named.");
 const reportStale :Bv.Rejection = (code = "report_stale", why = "Another delivery worker has reported, or delivery was restarted.");
 
 struct Command {
@@ -152,6 +180,9 @@ struct Command {
     report @9 :Report $Bv.internal $Bv.doc("Sent by the node that delivers.") $Bv.rejects([.connectorUnknown, .reportStale]);
     count @10 :Count $Bv.internal $Bv.doc("Sent by each node that consumes.") $Bv.rejects([.connectorUnknown]);
     setProblem @11 :SetProblem $Bv.internal $Bv.doc("Sent by a node when its problem starts, changes or ends.") $Bv.rejects([.connectorUnknown]);
+    seek @12 :Seek $Bv.scope("bv_connector:manage") $Bv.doc("Moves an incoming Kafka connector's position, and resumes a stopped partition there.")
+        $Bv.rejects([.connectorUnknown, .partitionUnknown, .partitionRequired]) $Bv.route(method = "POST", path = "/api/bv/connectors/{id}/seek");
+    storePositions @13 :StorePositions $Bv.internal $Bv.doc("Sent by the node that consumes these partitions.") $Bv.rejects([.connectorUnknown]);
   }
 }
 
@@ -166,6 +197,8 @@ struct Removed {}
 struct Progressed { report @0 :Report; }
 struct Counted { committed @0 :UInt64; deadLetters @1 :UInt64; }
 struct ProblemChanged { problem @0 :BvConnectorProblem $Bv.optional; }
+struct PositionsMoved { partitions @0 :List(Partition); }
+struct PositionsStored { partitions @0 :List(Partition); }
 
 struct Event {
   union {
@@ -180,5 +213,7 @@ struct Event {
     progressed @8 :Progressed;
     counted @9 :Counted;
     problemChanged @10 :ProblemChanged;
+    positionsMoved @11 :PositionsMoved;
+    positionsStored @12 :PositionsStored;
   }
 }

@@ -3,11 +3,15 @@
 // Each report starts a new round, and so does each event that invalidates a delivery worker's plans. A report counts
 // only in the round that its worker knows. If two nodes both believe that they lead, one must read the state again.
 //
+// A partition's position only advances, so a node that has lost the partition cannot move it back. Only an operator's
+// seek can. It starts a new epoch, and positions of earlier epochs are ignored.
+//
 // A connector that leaves the config file is only marked as undeclared. It keeps its position, because during a
 // rolling restart some nodes have it and others do not.
 #include "protocols/connector/domain/contracts/connector.hpp"
 
 #include <algorithm>
+#include <charconv>
 
 #include "protocols/connectors_aggregates.hpp"
 #include "runtime/common/rolling_upgrade.hpp"
@@ -26,7 +30,7 @@ bool has_retries(const state& current) { return !current.live.retries.empty() ||
 
 result<void> require_outgoing(const state& current) {
   if (current.declaration.direction == bv_connector_direction::outgoing) return {};
-  return rejected("connector_incoming", "this connector is incoming; the broker has its position and its dead letters");
+  return rejected("connector_incoming", "this connector is incoming; the broker has its records and its dead letters");
 }
 
 result<void> require_no_replay(const state& current) {
@@ -120,6 +124,43 @@ decision on(const state& current, const set_problem& cmd, const runtime::context
   return only_if(cmd.problem != current.problem, problem_changed{cmd.problem});
 }
 
+decision on(const state& current, const seek& cmd, const runtime::context& ctx) {
+  BV_TRY(common::require_feature_level(ctx, runtime::level_after_0_3));
+  const auto start = cmd.to == "oldest" ? partition_start::oldest
+                     : cmd.to == "end"  ? partition_start::end
+                                        : partition_start::offset;
+  if (start == partition_start::offset && !cmd.partition)
+    return malformed("partition_required", "name the partition that this offset belongs to", "partition");
+  positions_moved change;
+  for (const auto& known : current.partitions) {
+    if (cmd.partition ? known.id != *cmd.partition : !known.stop) continue;
+    partition moved{
+        .id = known.id, .offset = known.offset, .start = start, .epoch = known.epoch + 1, .last_offset = -1};
+    if (start == partition_start::offset) std::from_chars(cmd.to.data(), cmd.to.data() + cmd.to.size(), moved.offset);
+    change.partitions.push_back(std::move(moved));
+  }
+  if (!change.partitions.empty()) return std::vector<event>{std::move(change)};
+  return unknown("partition_unknown",
+                 cmd.partition ? "the connector has no position in the partition '" + *cmd.partition + "'"
+                               : "no partition is stopped; name the one to move",
+                 "partition");
+}
+
+bool supersedes(const partition& reported, const partition& known) {
+  if (reported.epoch != known.epoch) return false;
+  if (known.start != partition_start::offset || reported.offset > known.offset) return true;
+  return reported.offset == known.offset && reported.stop && !known.stop;
+}
+
+decision on(const state& current, const store_positions& cmd, const runtime::context& ctx) {
+  BV_TRY(common::require_feature_level(ctx, runtime::level_after_0_3));
+  positions_stored change;
+  for (const auto& reported : cmd.partitions)
+    if (const auto* const known = current.partitions.find(reported.id); !known || supersedes(reported, *known))
+      change.partitions.push_back(reported);
+  return only_if(!change.partitions.empty(), change);
+}
+
 void apply(state& current, const declared& change) {
   current.declaration = change.declaration;
   current.start_at = change.start_at;
@@ -174,6 +215,12 @@ void apply(state& current, const counted& change) {
   current.failed += change.dead_letters;
 }
 void apply(state& current, const problem_changed& change) { current.problem = change.problem; }
+void apply(state& current, const positions_moved& change) {
+  for (const auto& moved : change.partitions) current.partitions.put(moved);
+}
+void apply(state& current, const positions_stored& change) {
+  for (const auto& stored : change.partitions) current.partitions.put(stored);
+}
 
 }  // namespace
 

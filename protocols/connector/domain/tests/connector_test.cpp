@@ -104,6 +104,42 @@ TEST_CASE("connector: dead letters are selected by ID, or all together") {
   incoming.when(discard_dead_letters{}).rejected("connector_incoming");
 }
 
+TEST_CASE("connector: a partition's position only advances, except by a seek, which outdates earlier reports") {
+  connector_story story;
+  story.given({declared{{.direction = bv_connector_direction::incoming}, {}}});
+  const partition at_10{.id = "t/0", .offset = 10}, at_20{.id = "t/0", .offset = 20};
+  story.when(store_positions{{at_20}}).then({positions_stored{{at_20}}});
+  story.when(store_positions{{at_20}}).without_effect();
+  story.when(store_positions{{at_10}}).without_effect();
+  story.when(seek{.partition = "t/0", .to = "5"})
+      .then({positions_moved{{{.id = "t/0", .offset = 5, .epoch = 1, .last_offset = -1}}}});
+  story.when(store_positions{{at_20}}).without_effect();
+  story.when(seek{.partition = "t/1", .to = "end"}).rejected("partition_unknown", error_kind::not_found);
+}
+
+TEST_CASE("connector: a seek without a partition resumes the stopped ones, where a node then finds that offset") {
+  connector_story story;
+  const partition running{.id = "t/0", .offset = 10};
+  partition stopped{.id = "t/1", .offset = 10};
+  story.given({declared{{.direction = bv_connector_direction::incoming}, {}}, positions_stored{{running, stopped}}});
+  story.when(seek{.to = "oldest"}).rejected("partition_unknown", error_kind::not_found);
+  stopped.stop = partition_stop{.reason = "truncated"};
+  story.when(store_positions{{stopped}}).then({positions_stored{{stopped}}});
+  story.when(seek{.to = "3"}).rejected("partition_required", error_kind::invalid);
+  const partition moved{.id = "t/1", .offset = 10, .start = partition_start::oldest, .epoch = 1, .last_offset = -1};
+  story.when(seek{.to = "oldest"}).then({positions_moved{{moved}}});
+  const partition found{.id = "t/1", .offset = 0, .epoch = 1};
+  story.when(store_positions{{found}}).then({positions_stored{{found}}});
+}
+
+TEST_CASE("connector: positions are not stored while a node of version 0.3 could have to read them") {
+  connector_story story;
+  story.given({declared{{.direction = bv_connector_direction::incoming}, {}}});
+  story.facts().put(std::string(runtime::settings_name), std::string(runtime::feature_level_row), "6");
+  story.when(store_positions{{{.id = "t/0"}}}).rejected("cluster_upgrading", error_kind::unavailable);
+  story.when(seek{.to = "end"}).rejected("cluster_upgrading", error_kind::unavailable);
+}
+
 TEST_CASE("connector list: it holds events from the first that may still be sent, but not forever if undeclared") {
   test::read_model list{make_connector_list()};
   const auto see = [&](const event& change) { list.see<contract>("bv_connector", "kafka.orders", change); };

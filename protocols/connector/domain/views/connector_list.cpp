@@ -95,6 +95,12 @@ bv_connectors::bv_connector_status connector_status(const connector::state& stat
   return state.problem ? failing : active;
 }
 
+std::uint32_t stopped_partition_count(const connector::state& state) {
+  std::uint32_t count = 0;
+  for (const auto& partition : state.partitions) count += partition.stop ? 1 : 0;
+  return count;
+}
+
 result<bv_connectors::bv_connector_list> list_connectors(const bv_connectors::list_bv_connectors&,
                                                          const runtime::caller&, std::string_view tenant,
                                                          const runtime::projection_view& view) {
@@ -115,7 +121,8 @@ result<bv_connectors::bv_connector_list> list_connectors(const bv_connectors::li
          .dead_letters = static_cast<std::uint32_t>(state.dead_letters.size()),
          .replaying = state.replay.has_value(),
          .cursor = state.live.cursor,
-         .declaration = state.declaration});
+         .declaration = state.declaration,
+         .stopped_partitions = stopped_partition_count(state)});
   return list;
 }
 

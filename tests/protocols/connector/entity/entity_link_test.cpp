@@ -1,4 +1,5 @@
 // covers: protocols/connector/entity/incoming_status.cpp protocols/connector/entity/undeclared_watch.cpp
+// covers: protocols/connector/entity/position_channel.cpp
 #include "protocols/connector/entity/entity_link.hpp"
 
 #include "protocols/connector/entity/incoming_status.hpp"
@@ -59,6 +60,41 @@ TEST_CASE("incoming status: it passes on a pause, and stores counters and its ow
   CHECK_FALSE(world.state.problem.has_value());
   CHECK(channel->paused());
   CHECK(consumer_wakes == 2);
+  CHECK(world.is_idle());
+}
+
+TEST_CASE("incoming status: it stores positions once the cluster is upgraded, and passes on reads and seeks") {
+  connector_world world;
+  bool is_upgraded = false;
+  world.host.can_store_positions = [&] { return is_upgraded; };
+  const auto channel = std::make_shared<incoming_channel>();
+  auto& positions = channel->positions();
+  world.task = std::make_unique<incoming_status>(world.host, incoming_declaration{world.declared.id, "topic in", {}},
+                                                 channel, world.wake);
+  positions.request_table();
+  world.pass(1min);
+  REQUIRE(positions.table());
+  CHECK_FALSE(positions.can_store());
+  is_upgraded = true;
+  world.pass(1s);
+  REQUIRE(positions.can_store());
+
+  world.commands_fail_percent = 100;
+  positions.store({{.id = "in/0", .offset = 7}});
+  world.pass(5s);
+  CHECK(positions.is_storing());
+  world.commands_fail_percent = 0;
+  world.pass(2s);
+  CHECK_FALSE(positions.is_storing());
+
+  world.tell(model::store_positions{{{.id = "in/0", .offset = 9}}});  // another node
+  positions.request_table();
+  CHECK_FALSE(positions.table());
+  world.pass(1ms);
+  CHECK(positions.table()->find("in/0")->offset == 9);
+  world.tell(model::seek{.partition = "in/0", .to = "2"});
+  world.pass(1ms);
+  CHECK(positions.table()->find("in/0")->offset == 2);
   CHECK(world.is_idle());
 }
 

@@ -339,7 +339,8 @@ local helper_texts = {
     "schedule(name, {cron = …, zone = …, saga = …, input = …, time_field = …, overlap = …, missed = …}) defines one on an embedded node",
   schedules = "schedules{prefix = …, limit = …, cursor = …}: lists the schedules",
   connector = "connector(id): .state, :pause(), :resume(), :replay{after = …, since = …, before = …}, :cancel_replay(),\n" ..
-    ":replay_dead_letters{ids = …}, :discard_dead_letters{ids = …}; see help(\"bv_connector\"), and help(\"bv_webhook\") for webhook.ID",
+    ":replay_dead_letters{ids = …}, :discard_dead_letters{ids = …}, :seek{partition = …, to = …};\n" ..
+    "see help(\"bv_connector\"), and help(\"bv_webhook\") for webhook.ID",
   connectors = "connectors(): lists the connectors and webhook endpoints with their status, lag and problem",
   next_time = "next_time(\"0 9 1 * *\", \"Europe/Berlin\", instant): the rule's first time after the instant",
   format_time = "format_time(instant, \"%Y-%m-%d %H:%M:%S\", zone): the local date and time as text; %u is the weekday",

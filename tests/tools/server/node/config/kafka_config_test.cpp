@@ -56,6 +56,21 @@ TEST_CASE("config: mistakes in Kafka's connection and connectors are reported at
   check_kafka_problem(incoming + "dead_letter_topic = 'd'\n[kafka.out.a]\nevents = ['cart']\ntopic = 'e'", 3);
 }
 
+TEST_CASE("config: Kafka's OAuth login needs a token endpoint that is safe to send a secret to") {
+  const std::string client =
+      "[kafka.properties]\nsasl.oauthbearer.client.id = 'shop'\nsasl.oauthbearer.client.secret = 'env:S'\n";
+  const std::string oauth = "sasl = 'oauthbearer'\n", endpoint = "sasl.oauthbearer.token.endpoint.url = ";
+  const auto complete = oauth + client + endpoint + "'https://login.invalid/token'\n";
+  CHECK(read_kafka(complete + "sasl.oauthbearer.method = 'oidc'\nsasl.oauthbearer.extensions = 'a=1,b=2'").has_value());
+  CHECK(read_kafka(oauth + "[kafka.properties]\nenable.sasl.oauthbearer.unsecure.jwt = true").has_value());
+  check_kafka_problem(oauth, 3);
+  check_kafka_problem(oauth + client, 3);
+  check_kafka_problem(complete + "enable.sasl.oauthbearer.unsecure.jwt = true", 3);
+  check_kafka_problem(complete + "sasl.oauthbearer.extensions = 'a=1,auth=2'", 8);
+  check_kafka_problem("[kafka.properties]\nsasl.oauthbearer.scope = 'kafka'", 4);
+  CHECK_FALSE(read_kafka(oauth + client + endpoint + "'http://login.invalid/token'").has_value());
+}
+
 TEST_CASE("config: Kafka has no default broker, and plaintext to another machine must be allowed") {
   const auto accepts = [](std::string_view text) {
     return read_config(text, "node.toml", {}, whole_program()).has_value();

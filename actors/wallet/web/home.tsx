@@ -14,7 +14,7 @@ import { OpenPayments } from "./open_payments";
 const linesShown = 5;
 
 export function Home({ wallet }: { wallet: LiveAccount }): JSX.Element {
-  const { id, currency, available, held, version } = wallet;
+  const { id, currency, available, balance, held, version } = wallet;
   const latest = useAnswer((signal) => node.query("Statement", { account: id, limit: linesShown }, { signal }), [id, version], true);
   return (
     <div class="home">
@@ -32,6 +32,11 @@ export function Home({ wallet }: { wallet: LiveAccount }): JSX.Element {
         </div>
       </div>
       <div class="stack">
+        {balance < 0 && (
+          <p class="notice warn">
+            A top-up was taken back after its money was spent, so you owe {money({ minor: -balance, currency })}. Top up to pay from this wallet again.
+          </p>
+        )}
         <OpenPayments wallet={wallet} />
         <section class="card stack" aria-labelledby="latest">
           <div class="row apart"><h2 id="latest">Latest</h2>{latest.value?.nextCursor && <Link href="/wallet/statement">See all</Link>}</div>

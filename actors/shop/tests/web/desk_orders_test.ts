@@ -159,7 +159,8 @@ test("returns are received, exchanged and declined", async () => {
   await page.getByText("No return is waiting.").waitFor();
   const order = await once("a:1", (one) => one.refunds.length === 3);
   assert.deepEqual(order.returns.map((one) => one.status).sort(), ["declined", "exchanged", "received"]);
-  assert.equal(order.refunded?.minor, 1200 + 2500);
+  // The refund of 2.50 has already reduced the price of these two mugs by 0.60.
+  assert.equal(order.refunded?.minor, 1200 + 2500 - 60);
   await eventually("two mugs are on the shelf again", async () => (await api(node, "mia", "GET", "/api/inventory/MUG-1"))["available"] === 498);
 });
 

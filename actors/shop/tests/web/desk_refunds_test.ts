@@ -53,7 +53,11 @@ test("a failed refund appears on Today, is retried from the list, and is marked 
   await storefront.getByText("failed. We still owe you this amount.").waitFor();
   assert.equal(await storefront.getByText(/has been refunded|\d refunded/).count(), 0);
 
-  await page.getByRole("listitem").filter({ hasText: /^Failed refunds1$/ }).getByRole("link").click();
+  const waiting = page.getByRole("list", { name: "Waiting refunds" });
+  await waiting.getByText("Failed at the provider").waitFor();
+  await button(waiting, /^Retry /).waitFor();
+  await look(page, "waiting-refunds");
+  await waiting.getByRole("link", { name: "Show the reason" }).click();
   await row(page, "expired or canceled card").waitFor();
   await look(page, "failed-refunds");
   await command(button(page, /^Retry /));

@@ -31,7 +31,10 @@ test("a bank transfer is offered, received, and repaid after a refund", async ()
   await goTo(page, "Today");
   await page.getByRole("heading", { name: "Bank transfers to repay" }).waitFor();
   await look(page, "transfers-to-repay");
-  await page.getByRole("link", { name: "o", exact: true }).click();
+  const waiting = page.getByRole("list", { name: "Waiting refunds" });
+  await waiting.getByText("Bank transfer due").waitFor();
+  await waiting.getByText("Transfer the amount to the customer").waitFor();
+  await waiting.getByRole("link", { name: "o", exact: true }).click();
   await command(button(page, "Transfer repaid"));
   await paymentIs("nothing is left to repay", ({ transfer, amount }) => transfer?.toRepayMinor === 0 && transfer.repaidMinor === amount?.minor);
 });

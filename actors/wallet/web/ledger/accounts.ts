@@ -18,6 +18,7 @@ export function useAccount(id: string, follows = true): Answer<LiveAccount> {
   return account;
 }
 
+export const isOutside = (id: string): boolean => /^outside-[A-Z]{3}~*$/.test(id);
 export const isMerchants = (id: string): boolean => /^m-[0-9a-f]{32}$/.test(id);
 
 const namesMax = 200;
@@ -33,7 +34,7 @@ async function learnName(id: string): Promise<void> {
 
 /** A view that calls this is drawn again when a better name is known. */
 export function nameOf(id: string): string {
-  if (/^outside-[A-Z]{3}~*$/.test(id)) return "Card or bank";
+  if (isOutside(id)) return "Card or bank";
   if (/^fees-[A-Z]{3}~*$/.test(id)) return "Fees";
   if (/^shop-[A-Z]{3}~*$/.test(id)) return "The shop";
   if (!isMerchants(id)) return id;

@@ -8,8 +8,9 @@ import { node } from "../../../../../protocols/web/shared/node";
 import { may, me } from "../../../../../protocols/web/shared/who";
 import { CommandButton, mistake } from "../../../../../protocols/web/design/admin/command";
 import { Check, Input, Rows, Select, skuPattern, Whole } from "../../../../../protocols/web/design/admin/fields";
-import type { Typed } from "../../../../../protocols/web/design/admin/typed";
-import { inTheHouse, refundable, returnable, shippingLeft, typedUnits, UnitFields } from "./units";
+import { type Typed, typedIn } from "../../../../../protocols/web/design/admin/typed";
+import { inTheHouse, keptUnits, priceLeft, refundable, returnable, type Units } from "../../shared/order_units";
+import { shippingLeft, typedUnits, UnitFields } from "./units";
 
 export interface About {
   order: Order.State;
@@ -17,10 +18,11 @@ export interface About {
 }
 
 export const entityOf = (order: Order.State) => `order/${order.id}` as const;
+const moneyLeft = (order: Order.State) => ({ ...order.total, minor: order.total.minor - (order.refunded?.minor ?? 0) });
 export const noUnits = () => mistake("choose at least one unit");
 export const Reason = ({ required = false }: { required?: boolean }): JSX.Element => <Input label="Reason" name="reason" hint="The customer can read it." maxLength={200} required={required} />;
 
-export const refundRule = "The items are refunded at the price paid, less any discount or free shipping that the other items no longer earn. If that exceeds the refund, the order shows a shortfall.";
+export const refundRule = "The items are refunded at the price paid, less earlier reductions and any discount or free shipping that the other items no longer earn. If that exceeds the refund, the order shows a shortfall.";
 
 export const ShippingRefund = ({ order, checked }: { order: Order.State; checked?: boolean }): JSX.Element | null =>
   shippingLeft(order) > 0 ? <Check label={`Also refund the shipping: ${money({ ...order.total, minor: shippingLeft(order) })}`} name="shipping" checked={checked} /> : null;
@@ -61,18 +63,41 @@ const CancelUnpaid = ({ order, onDone }: About): JSX.Element => (
   </CommandButton>
 );
 
+/** The ways to refund that name both items and an amount, by their value of `units`. */
+const amountWays = {
+  kept: { name: "A price reduction on items that the customer keeps", about: "The items stay in the order, and unshipped ones are still shipped." },
+  givenUp: { name: "Items, for another amount", about: "The items are removed from the order, and only this amount is refunded." },
+};
+const hasAmountAndLines = (way: string | undefined): way is keyof typeof amountWays => way === "kept" || way === "givenUp";
+
+function ItemsAndAmount({ order, way }: { order: Order.State; way: keyof typeof amountWays }): JSX.Element {
+  const [chosen, choose] = useState<Units>([]), minor = Math.min(priceLeft(order, chosen), moneyLeft(order).minor);
+  return (
+    <>
+      <p class="muted">{amountWays[way].about}</p>
+      <div onInput={(event) => choose(typedUnits(typedIn(event.currentTarget.closest("form")!), order))}>
+        <UnitFields legend="Items" order={order} of={way === "kept" ? keptUnits(order) : refundable(order)} />
+      </div>
+      <AmountField label="Amount" name="amount" currency={order.total.currency} required
+        hint={chosen.length > 0 ? `Up to ${money({ ...order.total, minor })} for these items.` : "For all chosen items together."} />
+    </>
+  );
+}
+
 function RefundFields({ order }: { order: Order.State }): JSX.Element {
-  const goods = refundable(order), left = money({ ...order.total, minor: order.total.minor - (order.refunded?.minor ?? 0) });
+  const goods = refundable(order), left = money(moneyLeft(order));
   const ways: Record<string, string> = {
-    ...(goods.length > 0 && { lines: "Items, at the price paid" }), ...(shippingLeft(order) > 0 && { shipping: "The shipping" }), amount: "An amount", everything: `All that is left: ${left}`,
+    ...(goods.length > 0 && { lines: "Items, at the price paid", givenUp: amountWays.givenUp.name }), ...(keptUnits(order).length > 0 && { kept: amountWays.kept.name }),
+    ...(shippingLeft(order) > 0 && { shipping: "The shipping" }), amount: "An amount", everything: `All that is left: ${left}`,
   };
-  const [way, choose] = useState(Object.keys(ways)[0]);
+  const [way, choose] = useState(Object.keys(ways)[0]), removesItems = way === "lines" || way === "givenUp" || way === "everything";
   return (
     <>
       <Select label="What to refund" name="way" options={ways} value={way} onChoose={choose} />
       {way === "lines" && <><p class="muted">{refundRule}</p><UnitFields legend="Items" order={order} of={goods} /><ShippingRefund order={order} /></>}
+      {hasAmountAndLines(way) && <ItemsAndAmount key={way} order={order} way={way} />}
       {way === "amount" && <AmountField label="Amount" name="amount" currency={order.total.currency} hint={`Up to ${left}.`} required />}
-      {(way === "lines" || way === "everything") && order.status !== "paid" && <Check label="The goods are back, and can be sold again" name="restock" />}
+      {removesItems && order.status !== "paid" && <Check label="The goods are back, and can be sold again" name="restock" />}
       <Reason />
     </>
   );
@@ -80,10 +105,10 @@ function RefundFields({ order }: { order: Order.State }): JSX.Element {
 
 function Refund({ order, onDone }: About): JSX.Element {
   const send = (typed: Typed, how: AskOptions) => {
-    const way = typed.text("way"), lines = typedUnits(typed, order);
-    const what = way === "lines" ? { lines, shipping: typed.checked("shipping") } : way === "shipping" ? { shipping: true }
-      : way === "amount" ? { amount: typed.amount("amount", order.total.currency) } : { everything: true };
-    if (way === "lines" && !lines.length) return noUnits();
+    const way = typed.text("way"), lines = typedUnits(typed, order), amount = typed.amount("amount", order.total.currency);
+    const what = way === "lines" ? { lines, shipping: typed.checked("shipping") } : hasAmountAndLines(way) ? { lines, amount, units: way }
+      : way === "shipping" ? { shipping: true } : way === "amount" ? { amount } : { everything: true };
+    if ("lines" in what && !lines.length) return noUnits();
     return node.ask(entityOf(order), "acceptRefund", { ...what, restock: typed.checked("restock"), reason: typed.maybe("reason") }, how);
   };
   return <CommandButton label="Refund" title="Issue a refund" danger says="The refund is in progress." send={send} onDone={onDone}><RefundFields order={order} /></CommandButton>;

@@ -2,7 +2,7 @@ import type { JSX } from "preact";
 import type { Order } from "../../../../../protocols/web/shared/client";
 import { moment, money } from "../../../../../protocols/web/shared/format";
 import { Card } from "../../../../../protocols/web/design/admin/lists";
-import { inTheHouse, quantityOf } from "./units";
+import { inTheHouse, quantityOf } from "../../shared/order_units";
 
 export function Bill({ order }: { order: Order.State }): JSX.Element {
   const bill = order.particulars?.bill, amount = (minor: number): string => money({ minor, currency: order.total.currency });

@@ -1,9 +1,9 @@
-// Whether refunds have reached the customer, and what staff can do about one that failed.
+// Whether refunds have reached the customer, and what staff can do about one that has not.
 import type { JSX } from "preact";
 import { Link } from "wouter-preact";
 import { Page } from "../../../../../protocols/web/design/page";
 import { Loaded } from "../../../../../protocols/web/design/states";
-import type { Payment } from "../../../../../protocols/web/shared/client";
+import type { Movements, Payment } from "../../../../../protocols/web/shared/client";
 import { moment, money } from "../../../../../protocols/web/shared/format";
 import { node } from "../../../../../protocols/web/shared/node";
 import type { Standing } from "../../shared/order_status";
@@ -13,7 +13,7 @@ import { back } from "../../../../../protocols/web/design/admin/icons";
 import { useQuery } from "../../../../../protocols/web/shared/address";
 import { addressOf } from "../parts/address_of";
 import { CommandButton } from "../../../../../protocols/web/design/admin/command";
-import { List } from "../../../../../protocols/web/design/admin/lists";
+import { Card, List } from "../../../../../protocols/web/design/admin/lists";
 import { useLive } from "../parts/live";
 import { StandingBadge } from "./labels";
 
@@ -28,6 +28,10 @@ const statusBadges: Record<Payment.Refund["status"], Standing | undefined> = {
 };
 
 const reasonText = (failure: string): string => failure.replaceAll("_", " ");
+
+/** A charge has no order, and so no page. */
+export const PaymentLink = ({ paymentId }: { paymentId: string }): JSX.Element =>
+  paymentId.startsWith("charge@") ? <span>Charge {paymentId.slice("charge@".length)}</span> : <Link href={addressOf("orders", paymentId)}>{paymentId}</Link>;
 
 interface FailedRefund {
   paymentId: string;
@@ -69,6 +73,47 @@ export function PaymentRefunds({ payment, onDone }: { payment: Payment.State; on
   );
 }
 
+const causeBadges: Record<Movements.WaitingRefund["cause"], Standing> = {
+  providerNotResponding: { words: "Provider has not responded", tone: "neutral" },
+  pendingAtProvider: { words: "Pending at the provider", tone: "warn" },
+  failedAtProvider: { words: "Failed at the provider", tone: "bad" },
+  shopAccountTooLow: { words: "Shop account too low", tone: "bad" },
+  ledgerTransferPending: { words: "Wallet transfer pending", tone: "neutral" },
+  bankTransferDue: { words: "Bank transfer due", tone: "warn" },
+};
+
+/** The node's text names API routes for the actions that have buttons here. */
+function RefundAction({ refund, onDone }: { refund: Movements.WaitingRefund; onDone: () => void }): JSX.Element {
+  if (refund.cause === "bankTransferDue") return <p class="small muted">Transfer the amount to the customer, then record it on the order’s page.</p>;
+  if (refund.cause !== "failedAtProvider") return <p class="small muted">{refund.action}</p>;
+  return (
+    <div class="row apart">
+      <p class="small muted">Retry it, or pay it in another way.</p>
+      <div class="row"><Link href="/desk/returns/failed-refunds">Show the reason</Link><FailedRefundActions {...refund} onDone={onDone} /></div>
+    </div>
+  );
+}
+
+export const WaitingRefunds = ({ refunds, onDone }: { refunds: Movements.WaitingRefundPage; onDone: () => void }): JSX.Element => (
+  <Card title="Waiting refunds">
+    <p class="muted">These refunds have not reached the customer yet.</p>
+    <ul class="plain ruled" aria-label="Waiting refunds">
+      {refunds.items.map((refund) => (
+        <li key={`${refund.paymentId}/${refund.refundId}`} class="stack tight">
+          <div class="row">
+            <PaymentLink paymentId={refund.paymentId} />
+            <StandingBadge {...causeBadges[refund.cause]} />
+            {refund.since && <span class="small muted">since {moment(refund.since)}</span>}
+            <span class="number last">{money(refund.amount)}</span>
+          </div>
+          <RefundAction refund={refund} onDone={onDone} />
+        </li>
+      ))}
+    </ul>
+    {refunds.nextCursor && <p class="muted">More appear when these are paid.</p>}
+  </Card>
+);
+
 export function FailedRefunds(): JSX.Element {
   const cursor = useQuery().get("cursor") || undefined;
   const failed = useAnswer((signal) => node.query("ListFailedRefunds", { cursor }, { signal }), [cursor]);
@@ -80,7 +125,7 @@ export function FailedRefunds(): JSX.Element {
           <List label="Failed refunds" heads={["Order", "Failed", "Reason", "#Amount", "_Actions"]} of={page} icon={back} none="No refund has failed.">
             {({ paymentId, refundId, amount, failure, failedAt }) => (
               <tr key={`${paymentId}/${refundId}`}>
-                <td><Link href={addressOf("orders", paymentId)}>{paymentId}</Link></td>
+                <td><PaymentLink paymentId={paymentId} /></td>
                 <td>{moment(failedAt!)}</td>
                 <td>{reasonText(failure)}</td>
                 <td class="number">{money(amount)}</td>

@@ -47,6 +47,7 @@ export function ProductFields({ of, skuRejection }: { of?: Product.State; skuRej
           <Input label="Tax class" name="taxClass" value={details?.taxClass} placeholder="Standard" pattern={skuPattern} maxLength={40} />
           <Whole label="Weight (g)" name="grams" value={details?.weight?.grams} max={10_000_000} />
         </div>
+        <Check label="Needs no shipping: a download or a service" name="withoutShipping" checked={details?.shipping?.required === false} />
         <Rows name="prices" noun="other currency" rows={details?.prices ?? []} max={20}>
           {(prefix, row) => <PriceField label="Price" name={`${prefix}price`} currency={row?.currency ?? currency} minor={row?.minor} />}
         </Rows>
@@ -101,6 +102,7 @@ export function typedProduct(typed: Typed, before?: Product.Details) {
     details: {
       family: typed.text("family"), taxClass: typed.text("taxClass"), weight: { grams: typed.number("grams") },
       compareAtPrice: typed.amount("compareAt", price.currency) ?? { ...price, minor: 0 },
+      shipping: before?.shipping || typed.checked("withoutShipping") ? { required: !typed.checked("withoutShipping") } : undefined,
       publication: { draft: typed.checked("draft"), from: typed.instant("from") },
       options: withGone(options, before?.options, (one) => one.name, { value: "" }),
       attributes: withGone(attributes, before?.attributes, (one) => one.name, { value: "" }),

@@ -9,7 +9,8 @@ const busyPauseMs = 250, busyTriesMax = 480;
 
 /** From where the node has it on, so the same call goes on after a failure. Stops when `onSent` says no. */
 export async function sendFile(id: string, file: Blob, settings: ProductImport.Begin_Input, onSent: (bytes: number) => boolean): Promise<Outcome<string>> {
-  const entity = `product_import/${id}` as const, begun = await node.ask(entity, "begin", settings);
+  const entity = `product_import/${id}` as const;
+  const begun = await (settings.stock ? node.ask(entity, "beginStock", { file: settings }) : node.ask(entity, "begin", settings));
   if (!begun.ok) return begun;
   const known = await node.state(entity);
   if (!known.ok) return known;

@@ -2,17 +2,26 @@
 
 const chunkBytesMax = 65_536, chunkLinesMax = 2000, titleLinesMax = 20;
 
-export const columns = ["sku", "name", "description", "category", "price", "currency", "initialStock", "family", "taxClass", "weightGrams", "draft", "publishedFrom", "pictures", "compareAtPrice", "tracking"];
+export const columns = ["sku", "name", "description", "category", "price", "currency", "initialStock", "family", "taxClass", "weightGrams", "draft", "publishedFrom", "pictures", "compareAtPrice", "tracking", "requiresShipping", "stock"];
 
 export const isColumn = (heading: string): boolean =>
-  columns.some((one) => one.toLowerCase() === heading.toLowerCase()) || /^(price|name|description|option|text|number|yesNo):./i.test(heading);
+  [...columns, "quantity"].some((one) => one.toLowerCase() === heading.toLowerCase()) || /^(price|name|description|option|text|number|yesNo):./i.test(heading);
+
+/** In every language, the weight and three dimensions have their units in parentheses, at one of these positions. */
+const wooWeightPositions = [17, 18, 19], wooColumnsAfterWeight = 14;
+
+function hasWooCommerceShape(headings: readonly string[]): boolean {
+  const units = headings.map((heading) => /[(（]([^(（]+)[)）][^)）]*$/.exec(heading)?.[1]?.toLowerCase());
+  return wooWeightPositions.some((at) => at + wooColumnsAfterWeight < units.length && units[at] && units[at + 1] && units[at + 1] === units[at + 2] && units[at + 1] === units[at + 3]);
+}
 
 /** The shop system whose export has these headings, by the same rule as in the node (sheets/exports.cpp). */
-export function sourceOf(headings: readonly string[]): "Shopify" | "WooCommerce" | undefined {
+export function sourceOf(headings: readonly string[]): "Shopify" | "Shopify inventory" | "WooCommerce" | undefined {
   const keys = new Set(headings.map((heading) => heading.toLowerCase().replace(/[\s_-]/g, "")));
   const has = (...names: string[]): boolean => names.some((name) => keys.has(name));
   if (has("handle", "urlhandle") && has("variantprice", "price")) return "Shopify";
-  return has("regularprice") && has("sku", "id") ? "WooCommerce" : undefined;
+  if (has("handle") && has("sku") && has("location", "coo", "hscode")) return "Shopify inventory";
+  return (has("regularprice") && has("sku", "id")) || hasWooCommerceShape(headings) ? "WooCommerce" : undefined;
 }
 
 export async function chunkAt(file: Blob, offset: number): Promise<Uint8Array> {

@@ -28,14 +28,21 @@ const Payment = ({ assessment }: { assessment: BvRisk.Assessment }): JSX.Element
 
 const subjectWords = { checkout: "Checkouts", wallet: "Wallet payments" };
 
-function PolicyLine({ policy: { subject, model, version, problem } }: { policy: BvFraudView.PolicyStatus }): JSX.Element {
+function PolicyLine({ policy: { subject, model, version, problem, currenciesWithoutRate } }: { policy: BvFraudView.PolicyStatus }): JSX.Element {
   const words = {
     none: `are scored by version ${version} of the model “${model}”.`,
     modelUnknown: `are all allowed, because the model “${model}” does not exist.`,
     noCurrentVersion: `are all allowed, because the model “${model}” has no current version.`,
     noKnownFeature: `all get the same score, because version ${version} of the model “${model}” uses none of their features.`,
   };
-  return <p class={problem === "none" ? undefined : "notice"}>{subjectWords[subject]} {words[problem]}</p>;
+  return (
+    <>
+      <p class={problem === "none" ? undefined : "notice"}>{subjectWords[subject]} {words[problem]}</p>
+      {currenciesWithoutRate.length > 0 && (
+        <p class="notice warn">{subjectWords[subject]} in {currenciesWithoutRate.join(", ")} are scored without their amounts, because the policy has no exchange rate for them.</p>
+      )}
+    </>
+  );
 }
 
 function Policies(): JSX.Element {

@@ -14,7 +14,7 @@ import type { Typed } from "../../../../../protocols/web/design/admin/typed";
 import { useVersioned } from "../parts/versioned";
 import { BankTransferFields, typedBankTransfer } from "./bank_transfer";
 
-const entity = "shop/main";
+const entity = "shop/main", defaultRetentionYears = 10;
 const country = { pattern: "[A-Za-z]{2}", maxLength: 2, title: "Two letters, as DE or US", required: true };
 
 const TaxRateFields = ({ prefix, of }: { prefix: string; of: Shop.TaxRate | undefined }): JSX.Element => (
@@ -65,6 +65,8 @@ const TermsFields = ({ of }: { of: Shop.Terms | undefined }): JSX.Element => (
         <Input label="Country" name="country" value={of?.seller.country} hint="Two letters, as DE or US." {...country} />
         <Input label="Time zone" name="timeZone" value={of?.seller.timeZone} hint="Reports use this time zone for their days." placeholder="UTC" proposals={Intl.supportedValuesOf("timeZone")} />
         <Whole label="Days for returns" name="returnDays" value={of?.returnDays} hint="After delivery. Empty: no limit." max={3650} />
+        <Input type="number" label="Years to keep invoices" name="invoiceRetentionYears" value={of?.seller.invoiceRetentionYears ?? defaultRetentionYears} min={0} max={50} required
+          hint="For this long, an invoice keeps the name and address of an erased customer." />
       </div>
     </Card>
     <Card title="Taxes">
@@ -90,7 +92,10 @@ const typedRate = (rate: Typed): Shop.ShippingRate_Input => ({
 });
 
 const typedTerms = (typed: Typed): Shop.Terms_Input => ({
-  seller: { name: typed.text("name"), address: typed.text("address"), country: typed.text("country"), taxId: typed.text("taxId"), timeZone: typed.text("timeZone") },
+  seller: {
+    name: typed.text("name"), address: typed.text("address"), country: typed.text("country"), taxId: typed.text("taxId"), timeZone: typed.text("timeZone"),
+    invoiceRetentionYears: typed.number("invoiceRetentionYears"),
+  },
   taxIncluded: typed.checked("taxIncluded"), rounding: typed.text("rounding") as Shop.Terms["rounding"], returnDays: typed.number("returnDays"),
   shippingTaxFollowsGoods: typed.checked("shippingTaxFollowsGoods"),
   taxRates: typed.rows("taxRates").map((rate) => ({

@@ -1,4 +1,4 @@
-// What a VAT return needs: the tax by country and rate, and the orders and invoices as CSV.
+// What a VAT return needs: the tax by country and rate, and the orders, invoices and payments as CSV.
 import type { JSX } from "preact";
 import { Loaded, Refusal, Table } from "../../../../../protocols/web/design/states";
 import type { Desk } from "../../../../../protocols/web/shared/client";
@@ -40,7 +40,7 @@ const TaxTable = ({ rows, total }: { rows: readonly Desk.TaxFigures[]; total: De
 
 export function Accounting({ from, until }: Period): JSX.Element {
   const report = useAnswer((signal) => node.query("TaxByRate", { from, until }, { signal }), [from, until]), act = useAct();
-  async function save(query: "OrdersAsCsv" | "InvoicesAsCsv", name: string): Promise<void> {
+  async function save(query: "OrdersAsCsv" | "InvoicesAsCsv" | "PaymentsAsCsv", name: string): Promise<void> {
     const file = await act.run(() => node.query(query, { from, until }));
     if (!file) return;
     const href = URL.createObjectURL(file);
@@ -54,6 +54,7 @@ export function Accounting({ from, until }: Period): JSX.Element {
         <div class="row">
           <button type="button" aria-disabled={act.busy} onClick={() => void save("OrdersAsCsv", "orders")}>Orders as CSV</button>
           {may("invoice:read:any") && <button type="button" aria-disabled={act.busy} onClick={() => void save("InvoicesAsCsv", "invoices")}>Invoices as CSV</button>}
+          {may("payment:read:any") && <button type="button" aria-disabled={act.busy} onClick={() => void save("PaymentsAsCsv", "payments")}>Payments as CSV</button>}
         </div>
       </div>
       <Refusal why={act.problem} />

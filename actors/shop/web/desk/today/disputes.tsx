@@ -1,9 +1,8 @@
 import type { JSX } from "preact";
-import { Link } from "wouter-preact";
 import { Badge } from "../../../../../protocols/web/design/states";
 import type { DisputeList } from "../../../../../protocols/web/shared/client";
 import { money } from "../../../../../protocols/web/shared/format";
-import { addressOf } from "../parts/address_of";
+import { PaymentLink } from "../orders/refunds";
 import { Card } from "../../../../../protocols/web/design/admin/lists";
 
 export const OpenDisputes = ({ disputes }: { disputes: DisputeList.DisputePage }): JSX.Element => (
@@ -12,7 +11,7 @@ export const OpenDisputes = ({ disputes }: { disputes: DisputeList.DisputePage }
     <ul class="plain ruled">
       {disputes.items.map((dispute) => (
         <li key={dispute.id} class="row">
-          <Link href={addressOf("orders", dispute.paymentId)}>{dispute.paymentId}</Link>
+          {dispute.wallet ? <span>Top-up of the wallet {dispute.wallet}</span> : <PaymentLink paymentId={dispute.paymentId} />}
           <Badge tone={dispute.inquiry ? "warn" : "bad"}>{dispute.inquiry ? "Inquiry" : "Chargeback"}</Badge>
           <span class="number last">{money(dispute.amount)}</span>
         </li>

@@ -18,13 +18,16 @@ import { dayMs, daysAfter } from "./calendar";
 const groupings = { day: "Day", product: "Product", category: "Category", channel: "Channel" };
 const amounts = { grossMinor: "Goods", discountsMinor: "Discounts", shippingMinor: "Shipping", taxMinor: "Tax", refundsMinor: "Refunds", netMinor: "With tax", netOfTaxMinor: "Net" };
 type Grouping = keyof typeof groupings;
+type UnitColumn = [key: "units" | "returnedUnits" | "netUnits", name: string];
+
+const unitColumns = (by: Grouping): UnitColumn[] => (by === "product" ? [["units", "Units"], ["returnedUnits", "Returned"], ["netUnits", "Net units"]] : [["units", "Units"]]);
 
 const shortDay = (day: string): string => new Date(day).toLocaleDateString(locale.value, { day: "numeric", month: "short", timeZone: "UTC" });
 
-const Row = ({ name, of }: { name: string; of: Desk.Figures }): JSX.Element => (
+const Row = ({ name, of, by }: { name: string; of: Desk.Figures; by: Grouping }): JSX.Element => (
   <tr>
     <th scope="row" class="whole">{name}</th>
-    <td class="number">{count(of.units)}</td>
+    {unitColumns(by).map(([key]) => <td key={key} class="number">{count(of[key])}</td>)}
     {(Object.keys(amounts) as (keyof typeof amounts)[]).map((key) => <td key={key} class="number">{money({ minor: of[key], currency: of.currency })}</td>)}
   </tr>
 );
@@ -43,9 +46,9 @@ function InCurrency({ report, total, by }: { report: Desk.Report; total: Desk.Fi
         </Card>
       )}
       <Table label={`Sales in ${currency}`}>
-        <thead><tr><th>{groupings[by]}</th>{["Units", ...Object.values(amounts)].map((name) => <th key={name} class="number">{name}</th>)}</tr></thead>
-        <tbody>{rows.map((one) => <Row key={one.key} name={by === "day" ? shortDay(one.key) : one.key} of={one} />)}</tbody>
-        <tfoot><Row name="Total" of={total} /></tfoot>
+        <thead><tr><th>{groupings[by]}</th>{[...unitColumns(by).map(([, name]) => name), ...Object.values(amounts)].map((name) => <th key={name} class="number">{name}</th>)}</tr></thead>
+        <tbody>{rows.map((one) => <Row key={one.key} name={by === "day" ? shortDay(one.key) : one.key} of={one} by={by} />)}</tbody>
+        <tfoot><Row name="Total" of={total} by={by} /></tfoot>
       </Table>
     </div>
   );

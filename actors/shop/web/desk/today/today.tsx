@@ -3,8 +3,8 @@ import { useEffect, useState } from "preact/hooks";
 import { Link } from "wouter-preact";
 import { Chart } from "../../../../../protocols/web/design/chart";
 import { Page } from "../../../../../protocols/web/design/page";
-import { Badge, Loaded } from "../../../../../protocols/web/design/states";
-import type { DisputeList, OrdersByCustomer } from "../../../../../protocols/web/shared/client";
+import { Badge, Loaded, Refusal } from "../../../../../protocols/web/design/states";
+import type { DisputeList, Movements, OrdersByCustomer } from "../../../../../protocols/web/shared/client";
 import { count, money } from "../../../../../protocols/web/shared/format";
 import { node } from "../../../../../protocols/web/shared/node";
 import { type Outcome, useAnswer } from "../../../../../protocols/web/shared/use_answer";
@@ -13,6 +13,7 @@ import { may } from "../../../../../protocols/web/shared/who";
 import { locale } from "../../../../../protocols/web/shared/words";
 import { TransfersToRepay } from "../orders/bank_transfer";
 import { OrderLink, OrderStatus } from "../orders/labels";
+import { WaitingRefunds } from "../orders/refunds";
 import { Card, Figure, Tabs, useChoice } from "../../../../../protocols/web/design/admin/lists";
 import { useLive } from "../parts/live";
 import { useShop } from "../parts/shop";
@@ -21,6 +22,7 @@ import { OpenDisputes } from "./disputes";
 import { askTakings, currenciesOf, curveOf, ordersChartedMax, sumOf, type Takings } from "./takings";
 
 const clockStepMs = 60_000, countedMax = 100, newestShown = 6, readsOfWork = 8;
+const refundEvents = ["refund_made", "refund_updated", "transfer_repaid"].map((name) => `ecommerce.payment.${name}.v1`);
 const hours = Array.from({ length: 25 }, (_, hour) => `${hour}:00`);
 
 function useNow(): number {
@@ -72,7 +74,6 @@ async function askWork(signal: AbortSignal): Promise<Outcome<Work>> {
     ["Returns to handle", "/desk/returns", orders({ returnsOpen: true })],
     ["Refunds requested", "/desk/orders?show=asked", orders({ request: "refund" })],
   ];
-  if (may("payment:refund:any")) asked.push(["Failed refunds", "/desk/returns/failed-refunds", node.query("ListFailedRefunds", { limit: countedMax }, { signal })]);
   if (may("bv_fraud:read:any")) asked.push(["Held payments", "/desk/review", node.query("ListBvFraudAssessments", { limit: countedMax }, { signal })]);
   if (may("inventory:read")) asked.push(["Products running out", "/desk/stock?show=soon", node.query("RunningOut", { limit: countedMax + 1 }, { signal })]);
   const [newest, ...told] = await Promise.all([orders({ limit: newestShown }), ...asked.map((one) => one[2])]);
@@ -112,10 +113,12 @@ export function Today(): JSX.Element {
   const work = useAnswer(askWork, []);
   const disputes = useAnswer<DisputeList.DisputePage | undefined>(
     async (signal) => (may("dispute:read") ? node.query("ListDisputes", { onlyOpen: true }, { signal }) : { ok: true, value: undefined }), []);
+  const refunds = useAnswer<Movements.WaitingRefundPage | undefined>(
+    async (signal) => (may("payment:refund:any") ? node.query("ListWaitingRefunds", { limit: countedMax }, { signal }) : { ok: true, value: undefined }), []);
   // Sums are cut off at the time of day, and so grow old with it.
   useEffect(() => void (before.value && "sums" in before.value && before.again()), [Math.floor(now / clockStepMs)]);
-  const types = ["order", ...(may("payment:read:any") ? ["ecommerce.payment.refund_updated.v1"] : []), ...(may("bv_fraud:read:any") ? ["bv_fraud_case"] : [])];
-  useLive({ types }, readsOfWork + (today.value?.reads ?? 1), () => { today.again(); work.again(); disputes.again(); });
+  const types = ["order", ...(may("payment:read:any") ? refundEvents : []), ...(may("bv_fraud:read:any") ? ["bv_fraud_case"] : [])];
+  useLive({ types }, readsOfWork + (today.value?.reads ?? 1), () => { today.again(); work.again(); disputes.again(); refunds.again(); });
   const date = new Date(now).toLocaleDateString(locale.value, { weekday: "long", day: "numeric", month: "long", timeZone: zone });
   return (
     <Page title="Today" about={`${date} (${zone}), compared with the same hours last week`}>
@@ -123,6 +126,8 @@ export function Today(): JSX.Element {
         <Loaded from={today}>{(takings) => <Loaded from={before}>{(past) => <Comparison today={takings} before={past} now={now} />}</Loaded>}</Loaded>
         {disputes.value && disputes.value.items.length > 0 && <OpenDisputes disputes={disputes.value} />}
         <Loaded from={work}>{(known) => <Waiting {...known} />}</Loaded>
+        <Refusal why={refunds.problem} onAgain={refunds.again} />
+        {refunds.value && refunds.value.items.length > 0 && <WaitingRefunds refunds={refunds.value} onDone={refunds.again} />}
         {may("payment:refund:any") && <TransfersToRepay />}
       </div>
     </Page>

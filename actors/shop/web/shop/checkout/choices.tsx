@@ -71,7 +71,7 @@ export function Payment({ total, terms, chosen, onChoose }: PaymentProps): JSX.E
 }
 
 /** A code joins the others only when the node has taken it. */
-export function Coupons({ to, codes, onChange }: { to: Address.Destination; codes: readonly string[]; onChange: (codes: readonly string[]) => void }): JSX.Element {
+export function Coupons({ to, codes, onChange }: { to: Address.Destination | undefined; codes: readonly string[]; onChange: (codes: readonly string[]) => void }): JSX.Element {
   const [typed, setTyped] = useState(""), act = useAct();
   async function apply(event: Event): Promise<void> {
     event.preventDefault();

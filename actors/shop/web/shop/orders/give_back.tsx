@@ -9,21 +9,16 @@ import type { Order } from "../../../../../protocols/web/shared/client";
 import { node } from "../../../../../protocols/web/shared/node";
 import { type Outcome, useAct } from "../../../../../protocols/web/shared/use_answer";
 import { t } from "../../../../../protocols/web/shared/words";
+import { inTheHouse, less, returnable, type Units } from "../../shared/order_units";
 import { Stepper } from "../cart/stepper";
 import { optionsOf, seen } from "../catalogue/articles";
 
 export type Way = "cancel" | "return";
-type Units = readonly Order.Units[];
 
-const less = (all: Units, gone: Units): Units =>
-  all.map(({ sku, quantity }) => ({ sku, quantity: gone.reduce((left, one) => left - (one.sku === sku ? one.quantity : 0), quantity) })).filter((one) => one.quantity > 0);
-
-/** What he can give back in this way just now. The node decides; this keeps him from asking in vain. */
+/** What the customer can give back in this way now. The node decides; this avoids requests that it would reject. */
 export function unitsTo(way: Way, order: Order.State): Units {
   if (!["paid", "shipped", "delivered"].includes(order.status) || order.request !== "none" || order.granted) return [];
-  const his = less(order.lines, order.returned), unsent = order.status !== "paid" ? [] : order.parcels.length > 0 ? order.toSend : his;
-  const onTheirWay = order.returns.filter((one) => ["asked", "exchanging", "unavailable"].includes(one.status)).flatMap((one) => one.lines);
-  return way === "cancel" ? unsent : less(his, [...unsent, ...onTheirWay]);
+  return way === "return" ? returnable(order) : order.status === "paid" ? inTheHouse(order) : [];
 }
 
 /** With its options: the variants of a family may have one name. */

@@ -138,6 +138,10 @@ export const texts = {
   "You are ordering as a guest.": "Sie bestellen als Gast.",
   "Delivery address": "Lieferadresse",
   "Use it for the invoice too": "Auch als Rechnungsadresse verwenden",
+  "Add a billing address": "Rechnungsadresse angeben",
+  "Nothing in your cart needs shipping. The billing address determines the tax.": "Nichts in Ihrem Warenkorb wird versandt. Die Steuer richtet sich nach der Rechnungsadresse.",
+  "Your cart has {count} different products, but an order can have at most {most}. Remove some, and order them separately.":
+    "Ihr Warenkorb enthält {count} verschiedene Artikel, eine Bestellung aber höchstens {most}. Entfernen Sie einige und bestellen Sie diese getrennt.",
   "Billing address": "Rechnungsadresse",
   "Shipping": "Versand",
   "Payment": "Zahlung",

@@ -78,7 +78,7 @@ struct consumer::state {
   /// A record that is no command still shows in its producer's trace.
   void trace_invalid(const record& received, const error& reason) const {
     runtime::caller from;
-    const edge::request_span span(entities.tracing(), traceparent_header(received), from, runtime::span_kind::consumer);
+    const edge::request_span span(entities.tracing(), trace_in_headers(received), from, runtime::span_kind::consumer);
     describe_span(span);
     span.end(&reason);
   }

@@ -140,7 +140,7 @@ result<record_command> command_of(const record& received, const settings& connec
   BV_ASSIGN(auto taken,
             edge::take_in({content.entity, name, payload, id.first, connector.tenant}, contracts, connector.principal));
   if (edge::is_correlation(content.correlation)) taken.request.from.correlation = content.correlation;
-  edge::request_span span(tracer, content.traceparent, taken.request.from, runtime::span_kind::consumer);
+  edge::request_span span(tracer, content.trace, taken.request.from, runtime::span_kind::consumer);
   taken.request.expected_version = content.expected_version;
   taken.request.rejection_is_final = true;
   const auto id_from = taken.request.command_id == id.first ? id.second : id_source::sender;

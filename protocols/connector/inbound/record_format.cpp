@@ -111,7 +111,8 @@ result<void> read_cloudevent(const Attribute& attribute, const record& received,
   for (const std::string_view name : {"id", "source", "type"})
     if (attribute(name).empty()) return invalid_record("bad_cloudevent", "a required attribute is missing", name);
   content.event_id.append(attribute("source")).append(1, '\0').append(attribute("id"));
-  if (content.traceparent.empty()) content.traceparent = attribute("traceparent");
+  if (!find_header(received, "traceparent"))
+    content.trace = remote_trace(attribute("traceparent"), attribute("tracestate"));
   if (content.correlation.empty()) content.correlation = attribute("correlationid");
   const auto subject = attribute("subject");
   content.command = command_in_type(attribute("type"));
@@ -208,15 +209,17 @@ result<void> read_body(const record& received, const json_node* body, const sett
 result<record_content> read_content(const record& received, const json_node* body, const settings& connector) {
   record_content content;
   content.idempotency_key = find_header(received, "idempotency-key");
-  content.traceparent = traceparent_header(received);
+  content.trace = trace_in_headers(received);
   content.correlation =
       find_header(received, "correlation-id").value_or(find_header(received, "x-correlation-id").value_or(""));
   BV_TRY(read_body(received, body, connector, content));
   return content;
 }
 
-std::string_view traceparent_header(const record& received) {
-  return find_header(received, "traceparent").value_or("");
+remote_trace trace_in_headers(const record& received) {
+  remote_trace remote;
+  for (const auto& [name, value] : received.headers) remote.add_header(name, value);
+  return remote;
 }
 
 }  // namespace bv::connector::inbound

@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "base/schema/json/json_tape.hpp"
+#include "base/trace_context.hpp"
 #include "protocols/connector/inbound/record.hpp"
 #include "protocols/connector/inbound/settings.hpp"
 
@@ -19,7 +20,8 @@ struct record_content {
   const schema::json_node* payload = nullptr;
   std::optional<std::string_view> idempotency_key;
   std::string event_id;  ///< the source and ID of a CloudEvent
-  std::string_view traceparent, correlation;
+  remote_trace trace;
+  std::string_view correlation;
   std::optional<std::uint64_t> expected_version;
 };
 
@@ -27,7 +29,7 @@ struct record_content {
 /// `bad_correlation_id`, `wrong_type`, `missing_field`, `unknown_field`, `duplicate_field`, `conflicting_field`.
 result<record_content> read_content(const record& received, const schema::json_node* body, const settings& connector);
 
-/// Empty if the record has none.
-std::string_view traceparent_header(const record& received);
+/// From the headers `traceparent` and `tracestate`.
+remote_trace trace_in_headers(const record& received);
 
 }  // namespace bv::connector::inbound

@@ -149,6 +149,15 @@ TEST_CASE_FIXTURE(record_parser, "record: the producer's trace continues, and ma
   CHECK(from.correlation == from.trace.substr(3, trace_id.size()));
 }
 
+TEST_CASE_FIXTURE(record_parser, "record: a tracestate is kept, and a repeated traceparent starts a trace") {
+  const std::string trace_id = "0af7651916cd43dd8448eb211c80319c", parent = "00-" + trace_id + "-b7ad6b7169203331-01";
+  const auto continued =
+      parse({.body = mug_receipt, .headers = {{"tracestate", "a=1"}, {"traceparent", parent}, {"TraceState", "b=2"}}});
+  CHECK(tracestate_in(continued->request.from.trace) == "a=1,b=2");
+  const auto repeated = parse({.body = mug_receipt, .headers = {{"traceparent", parent}, {"traceparent", parent}}});
+  CHECK_FALSE(repeated->request.from.trace.starts_with("00-" + trace_id));
+}
+
 TEST_CASE_FIXTURE(record_parser, "record: a damaged record is a command, or has a short reason in UTF-8") {
   runtime::random_source damage(41);
   for (int round = 0; round < 3000; ++round) {

@@ -14,6 +14,8 @@ inline constexpr std::string_view feature_level_row = "cluster/feature-level";
 
 /// The first feature level after version 0.2.0.
 inline constexpr std::uint32_t level_after_0_2 = 6;
+/// The first feature level after version 0.3.0.
+inline constexpr std::uint32_t level_after_0_3 = 7;
 
 /// Whether some member of the cluster does not support `level` yet. A decision asks before it writes something that
 /// such a member could not read or continue.

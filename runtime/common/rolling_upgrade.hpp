@@ -11,9 +11,13 @@ inline bool has_nodes_of_0_2(const runtime::context& ctx) {
 }
 
 /// Error `cluster_upgrading`, which sagas and providers' webhooks retry.
-inline result<void> require_no_nodes_of_0_2(const runtime::context& ctx) {
-  if (!has_nodes_of_0_2(ctx)) return {};
+inline result<void> require_feature_level(const runtime::context& ctx, std::uint32_t level) {
+  if (!runtime::cluster_is_below(ctx.known, level)) return {};
   return failure(error_kind::unavailable, "cluster_upgrading", "this is recorded only after every node is upgraded");
+}
+
+inline result<void> require_no_nodes_of_0_2(const runtime::context& ctx) {
+  return require_feature_level(ctx, runtime::level_after_0_2);
 }
 
 }  // namespace bv::common

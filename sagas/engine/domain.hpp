@@ -19,6 +19,7 @@
 #include "sagas/engine/domain_list.hpp"
 #include "sagas/engine/reaction.hpp"
 #include "sagas/engine/resilience/downstream.hpp"
+#include "sagas/engine/retained_data.hpp"
 #include "sagas/engine/schedules/declaration.hpp"
 
 namespace bv::sim {
@@ -123,6 +124,8 @@ struct domain {
   /// What is still owed to the owner of an entity of this domain, such as "has an open return"; empty if nothing is. It
   /// prevents the erasure of the owner's data. May be null.
   result<std::string> (*open_item)(std::string_view type, bytes_view state) = nullptr;
+  /// What an entity of this domain keeps when its owner is erased. May be null.
+  result<std::optional<retained_data>> (*retained)(std::string_view type, bytes_view state) = nullptr;
 
   std::vector<std::string> apps;             ///< the applications that host it; empty: it is always hosted
   std::shared_ptr<const app_choice> choice;  ///< that it is hosted under; null for a user's domain

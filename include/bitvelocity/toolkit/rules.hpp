@@ -5,7 +5,7 @@
 // - `facts`: the read models that a decision can see
 // - `random_source`, `derive_seed`: reproducible random numbers
 // - `cluster_is_below`: whether older nodes are still in the cluster
-// - `require_no_nodes_of_0_2`
+// - `require_feature_level`, `require_no_nodes_of_0_2`
 // - `find_forced_promotion`: whether a change of region may have lost events
 // - `command_request`: a command to an entity
 #pragma once

@@ -9,7 +9,7 @@ namespace bv::access {
 result<json::object> export_personal_data(const privacy_request& request);
 
 /// Destroys the subject's keys on all nodes, and reports the data that this does not erase. Idempotent.
-/// Error `person_has_open_items`, unless `force` is set.
+/// Error `person_has_open_items`, unless `force` is set; `person_has_retained_data`.
 result<json::object> erase_personal_data(const privacy_request& request, bool force);
 
 }  // namespace bv::access

@@ -59,10 +59,9 @@ class records {
   [[nodiscard]] result<runtime::entity_view> look(const entity_key& entity) const;
   /// After it, a query on this node includes every command that was acknowledged before the call.
   [[nodiscard]] result<void> wait_until_current() const;
-
- private:
   [[nodiscard]] result<runtime::receipt> tell(runtime::command_request request) const;
 
+ private:
   runtime::gateway& entities_;
 };
 

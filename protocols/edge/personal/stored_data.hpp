@@ -1,9 +1,11 @@
 #pragma once
 
+#include <optional>
 #include <string>
 
 #include "protocols/edge/contract_book.hpp"
 #include "runtime/gateway.hpp"
+#include "sagas/engine/retained_data.hpp"
 
 namespace bv::edge {
 
@@ -18,6 +20,11 @@ class stored_data : public runtime::gateway {
   [[nodiscard]] virtual const contract_book& with_events() const = 0;
   /// What is still owed to the entity's owner, such as "has an open return"; empty if nothing is.
   [[nodiscard]] virtual result<std::string> open_item(std::string_view type, bytes_view state) const = 0;
+  /// What the entity keeps when its owner is erased.
+  [[nodiscard]] virtual result<std::optional<retained_data>> retained(std::string_view type,
+                                                                      bytes_view state) const = 0;
+  /// Whether the type's application is switched on, so that its entities accept commands.
+  [[nodiscard]] virtual bool is_hosted(std::string_view type) const = 0;
 };
 
 }  // namespace bv::edge

@@ -6,6 +6,7 @@
 #include <chrono>
 
 #include "protocols/identity_aggregates.hpp"
+#include "runtime/common/rolling_upgrade.hpp"
 
 namespace bv::identity::issuer {
 namespace {
@@ -35,6 +36,17 @@ decision on(const state& now, const add_keys& wish, const runtime::context& abou
 decision on(const state&, const destroy_key& wish, const runtime::context&) {
   return std::vector<event>{key_destroyed{wish.tenant, wish.person}};
 }
+decision on(const state& now, const expiring_key& key, const runtime::context& ctx) {
+  if (std::ranges::count(now.expiring, key) > 0) return std::vector<event>{};
+  BV_TRY(common::require_feature_level(ctx, runtime::level_after_0_3));
+  return std::vector<event>{key_expiry_set{key}};
+}
+decision on(const state& now, const destroy_expired_keys&, const runtime::context& ctx) {
+  std::vector<event> events;
+  for (const auto& key : now.expiring)
+    if (key.at <= ctx.now) events.emplace_back(key_destroyed{key.tenant, key.name});
+  return events;
+}
 
 void apply(state& now, const keys_added& fact) {
   now.key_file = fact.key_file;
@@ -43,7 +55,12 @@ void apply(state& now, const keys_added& fact) {
 void apply(state& now, const keys_dropped& fact) {
   std::erase_if(now.keys, [&](const signing_key& key) { return std::ranges::count(fact.ids, key.id) > 0; });
 }
-void apply(state&, const key_destroyed&) {}  // each node does it to its key file
+void apply(state& now, const key_expiry_set& fact) { now.expiring.push_back(fact.key); }
+/// Each node destroys the key in its key file.
+void apply(state& now, const key_destroyed& fact) {
+  std::erase_if(now.expiring,
+                [&](const expiring_key& key) { return key.tenant == fact.tenant && key.name == fact.person; });
+}
 
 }  // namespace
 
@@ -53,6 +70,12 @@ result<std::vector<event>> decide(const state& now, const command& asked, const 
 
 void evolve(state& now, const event& happened) {
   std::visit([&](const auto& one) { apply(now, one); }, happened);
+}
+
+std::optional<runtime::wake_up_at<command>> wake_up(const state& now) {
+  const auto first = std::ranges::min_element(now.expiring, {}, &expiring_key::at);
+  if (first == now.expiring.end()) return std::nullopt;
+  return runtime::wake_up_at<command>{first->at, destroy_expired_keys{}};
 }
 
 }  // namespace bv::identity::issuer

@@ -25,5 +25,15 @@ TEST_CASE("issuer: a key stays for a day after the next one has begun to sign") 
   it.when(add_keys{"another file", {}, true}).rejected("wrong_key_file");
 }
 
+TEST_CASE("issuer: the key of retained data is destroyed when its period ends") {
+  story it;
+  const expiring_key key{"default", "retained/2038", start + 1h};
+  it.when(key).then({key_expiry_set{key}});
+  it.when(key).then({});
+  it.when(destroy_expired_keys{}).then({});
+  it.at(start + 1h).when(destroy_expired_keys{}).then({key_destroyed{"default", "retained/2038"}});
+  it.when(destroy_expired_keys{}).then({});
+}
+
 }  // namespace
 }  // namespace bv::identity::issuer

@@ -42,10 +42,17 @@ class stored_entities final : public edge::stored_data {
   }
 
   result<std::string> open_item(std::string_view type, bytes_view state) const override {
-    const auto* const owner =
-        find_domain_of(switched_off_.contains(type) ? app_choice_of(source_.hosted).off : source_.hosted, type);
+    const auto* const owner = domain_of_type(type);
     return owner && owner->open_item ? owner->open_item(type, state) : std::string();
   }
+
+  result<std::optional<retained_data>> retained(std::string_view type, bytes_view state) const override {
+    const auto* const owner = domain_of_type(type);
+    if (!owner || !owner->retained) return std::nullopt;
+    return owner->retained(type, state);
+  }
+
+  bool is_hosted(std::string_view type) const override { return !switched_off_.contains(type); }
 
   void view(runtime::view_request request, runtime::view_handler answer) override {
     const auto found = switched_off_.find(request.entity.type());
@@ -60,6 +67,10 @@ class stored_entities final : public edge::stored_data {
   }
 
  private:
+  [[nodiscard]] const domain* domain_of_type(std::string_view type) const {
+    return find_domain_of(is_hosted(type) ? source_.hosted : app_choice_of(source_.hosted).off, type);
+  }
+
   [[nodiscard]] result<runtime::entity_view> read(const entity_key& entity, const runtime::aggregate_type& type) const {
     BV_ASSIGN(const auto found, runtime::recover_entity(source_.store, runtime::shard_of(entity, source_.shards),
                                                         entity, type, source_.bounds));

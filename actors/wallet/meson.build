@@ -8,7 +8,7 @@ subdir('contracts')
 
 sources = files(
   'domain.cpp',
-  'rules/account_names.cpp', 'rules/payment_risk.cpp', 'rules/spending.cpp', 'rules/wallet_limits.cpp',
+  'rules/account_names.cpp', 'rules/payment_risk.cpp', 'rules/spending.cpp', 'rules/withdrawals.cpp', 'rules/wallet_limits.cpp',
   'sagas/deliveries.cpp', 'sagas/merchants.cpp', 'sagas/pay.cpp', 'sagas/reactions.cpp', 'sagas/top_up.cpp',
   'views/accounts.cpp', 'views/audit.cpp', 'views/barcode_drawing.cpp', 'views/barcodes.cpp', 'views/books.cpp',
   'views/statements.cpp',

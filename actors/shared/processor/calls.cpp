@@ -4,10 +4,14 @@
 
 namespace bv::processor {
 
-sagas::call ask_for_statement(const std::string& asker, timestamp since, const std::string& cursor) {
+sagas::call ask_for_statement(const std::string& asker, timestamp since, const std::string& cursor, purpose paid_for) {
   const common::money none{0, "USD"};  // no money moves, but an instruction has a currency
-  return ask(
-      {.operation = operation::statement, .payment_id = asker, .amount = none, .since = since, .cursor = cursor});
+  return ask({.operation = operation::statement,
+              .payment_id = asker,
+              .amount = none,
+              .purpose = paid_for,
+              .since = since,
+              .cursor = cursor});
 }
 
 std::string wallet_saga(operation what) { return "wallet-" + std::string(to_string(what)); }

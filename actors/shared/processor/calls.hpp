@@ -19,6 +19,8 @@ inline constexpr std::string_view service_name = "payment-processor";
 
 /// The saga that a provider starts with a `refund_report`. Its business ID must differ for each refund and status.
 inline constexpr std::string_view refund_report_saga = "providers.book-refund";
+/// The same for the refund of a top-up.
+inline constexpr std::string_view top_up_refund_report_saga = "providers.book-top-up-refund";
 
 /// Of a statement; the contract's.
 inline constexpr std::size_t entries_per_page_max = 100;
@@ -32,7 +34,8 @@ inline sagas::call ask(operation what, const std::string& payment_id, const std:
 }
 
 /// A page of what became of payments since then. `asker` is for the provider's log.
-sagas::call ask_for_statement(const std::string& asker, timestamp since, const std::string& cursor);
+sagas::call ask_for_statement(const std::string& asker, timestamp since, const std::string& cursor,
+                              purpose paid_for = purpose::order);
 
 /// For calls that must take effect, such as a capture or a reversal. Only a rejection ends the attempts (the limit is
 /// thousands of years away), so a saga outlasts any outage without an operator.

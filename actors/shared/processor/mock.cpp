@@ -98,8 +98,8 @@ remembered_payment& mock::ledger::account_of(std::string_view tenant, const inst
 }
 
 /// It knows no time: all that it remembers is told.
-statement mock::ledger::page(std::string_view tenant, const std::string& after) const {
-  const auto prefix = account_key(tenant, purpose::order);
+statement mock::ledger::page(std::string_view tenant, purpose paid_for, const std::string& after) const {
+  const auto prefix = account_key(tenant, paid_for);
   statement told;
   for (auto at = accounts.upper_bound(prefix + after); at != accounts.end() && at->first.starts_with(prefix); ++at) {
     const auto& one = at->second;
@@ -120,7 +120,8 @@ void mock::call(const sagas::service_request& request, sagas::service_handler an
   if (asked.operation == operation::authorize || asked.operation == operation::open_page)
     return authorize(request.tenant, asked, std::move(answer));
   if (asked.operation == operation::statement)
-    return answer(encode(ledger_.with([&](const ledger& all) { return all.page(request.tenant, asked.cursor); })));
+    return answer(
+        encode(ledger_.with([&](const ledger& all) { return all.page(request.tenant, asked.purpose, asked.cursor); })));
   answer(ledger_.with([&](ledger& all) {
     auto& account = all.account_of(request.tenant, asked);
     const auto refunds_before = account.refunds.size();

@@ -52,7 +52,7 @@ class mock final : public sagas::external_service {
     std::deque<decltype(accounts)::iterator> by_age;
     std::size_t refunds = 0;  ///< of all accounts
     remembered_payment& account_of(std::string_view tenant, const instruction& asked);
-    [[nodiscard]] statement page(std::string_view tenant, const std::string& after) const;
+    [[nodiscard]] statement page(std::string_view tenant, purpose paid_for, const std::string& after) const;
   };
   void authorize(std::string_view tenant, const instruction& asked, sagas::service_handler answer);
   [[nodiscard]] timestamp now() const;

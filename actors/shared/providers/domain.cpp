@@ -12,10 +12,12 @@ bv::domain domain() {
       .aggregate(aggregates())
       .aggregate(make_dispute())
       .view(make_disputes(), {make_list_disputes})
-      .view(make_provider_statements(), {make_list_differences, make_list_failed_refunds})
+      .view(make_provider_statements(),
+            {make_list_differences, make_list_failed_refunds, make_list_waiting_refunds, make_payments_as_csv})
       .saga(wallet_sagas())
       .saga(dispute_sagas())
       .saga(book_refund_report())
+      .saga(book_top_up_refund_report())
       .saga(read_statement())
       .reaction(start_repayment())
       .reaction(dispute_reactions())

@@ -27,5 +27,7 @@ std::unique_ptr<runtime::query_handler> make_list_disputes(common::view_handle d
 std::unique_ptr<runtime::projection> make_provider_statements();
 std::unique_ptr<runtime::query_handler> make_list_differences(common::view_handle provider_statements);
 std::unique_ptr<runtime::query_handler> make_list_failed_refunds(common::view_handle provider_statements);
+std::unique_ptr<runtime::query_handler> make_list_waiting_refunds(common::view_handle provider_statements);
+std::unique_ptr<runtime::query_handler> make_payments_as_csv(common::view_handle provider_statements);
 
 }  // namespace bv::providers

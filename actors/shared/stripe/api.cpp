@@ -1,8 +1,10 @@
 #include "actors/shared/stripe/api.hpp"
 
+#include <algorithm>
 #include <bitvelocity/adapter/documents.hpp>
 #include <bitvelocity/adapter/http_client.hpp>
 #include <bitvelocity/toolkit/encoding.hpp>
+#include <bitvelocity/toolkit/strings.hpp>
 #include <thread>
 
 namespace bv::stripe {
@@ -43,6 +45,13 @@ std::string most_specific_code(const object& details) {
   return {};
 }
 
+/// Whether Stripe has repeated the response that it stored under the request's idempotency key.
+bool is_replayed(const http_client::answer& response) {
+  return std::ranges::any_of(response.headers, [](const auto& field) {
+    return common::folded(field.first) == "idempotent-replayed" && field.second == "true";
+  });
+}
+
 /// Stripe's message is left out: it may quote the key, or the customer's data, and ours is stored and logged. The
 /// request ID leads to it in Stripe's dashboard.
 error error_of(const http_client::answer& response, const std::optional<object>& body) {
@@ -56,7 +65,8 @@ error error_of(const http_client::answer& response, const std::optional<object>&
   if (status == 409 || status == 429) return {error_kind::overloaded, "provider_busy", message, code, busy_for_ms};
   if (told && (status == 400 || status == 402 || status == 404))
     return {error_kind::conflict, "provider_refused", message, code};
-  return {error_kind::unavailable, "provider_failed", message, code};
+  return {error_kind::unavailable, is_replayed(response) ? "provider_failure_stored" : "provider_failed", message,
+          code};
 }
 
 result<object> object_of(const http_client::answer& response) {
@@ -122,10 +132,11 @@ result<std::unique_ptr<http_client::connection>> api::take_line() {
     }
   }
   BV_ASSIGN(const auto where, http_client::parse_trusted_url(chosen_.url));
-  return std::make_unique<http_client::connection>(
-      where.server,
-      http_client::options{
-          .within = chosen_.answer_within, .body_size_bytes_max = answer_size_bytes_max, .proxy = proxy_});
+  return std::make_unique<http_client::connection>(where.server,
+                                                   http_client::options{.within = chosen_.answer_within,
+                                                                        .body_size_bytes_max = answer_size_bytes_max,
+                                                                        .proxy = proxy_,
+                                                                        .keeps_headers = true});
 }
 
 result<std::string> api::read_secret(const std::string& place) {
@@ -188,6 +199,14 @@ result<object> session::get(const std::string& path, const fields& query) {
 
 result<object> session::post(const std::string& path, const fields& form, const std::string& idempotency_key) {
   return api_.post(path, form, idempotency_key, is_late_, trace_);
+}
+
+result<object> session::create(const std::string& path, const fields& form, const std::string& idempotency_key) {
+  constexpr int keys_max = 20;
+  auto created = post(path, form, idempotency_key);
+  for (int key = 1; key < keys_max && !created && created.error().code == "provider_failure_stored"; ++key)
+    created = post(path, form, idempotency_key + "-after-" + std::to_string(key));
+  return created;
 }
 
 result<bool> session::walk(const std::string& path, fields query, int pages_max,

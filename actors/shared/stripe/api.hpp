@@ -24,7 +24,7 @@ using fields = std::vector<std::pair<std::string, std::string>>;
 ///
 /// A refusal is an error of kind conflict: `provider_refused`, with Stripe's code (for a card, its `decline_code`) as
 /// the context. All others may succeed when retried, and leave open whether Stripe has acted: `provider_busy` (409,
-/// 429), `provider_slow`, `provider_failed` (5xx), `provider_key_refused` (401, 403), `provider_unreachable`,
+/// 429), `provider_slow`, `provider_failed` (5xx), `provider_failure_stored`, `provider_key_refused` (401, 403), `provider_unreachable`,
 /// `provider_unreadable`, `secret_unavailable`.
 class api {
  public:
@@ -75,6 +75,10 @@ class session {
 
   result<object> get(const std::string& path, const fields& query = {});
   result<object> post(const std::string& path, const fields& form = {}, const std::string& idempotency_key = {});
+  /// As post(), for a caller that knows that the object does not exist, or that a second one is harmless. Stripe stores
+  /// even a 500 under its key for a day, so this moves on to a derived key wherever a stored one is repeated. A new 500
+  /// is returned, which gives Stripe time to finish what it may have begun.
+  result<object> create(const std::string& path, const fields& form, const std::string& idempotency_key);
 
   /// Shows the elements of a list, newest first, until `visit` says false or `pages_max` are read. Whether it got to
   /// the list's end.

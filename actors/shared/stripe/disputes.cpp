@@ -63,7 +63,7 @@ std::int64_t lost_units(const object& dispute) {
 
 }  // namespace
 
-processor::dispute::command dispute_command(const object& dispute, const std::string& payment_id) {
+processor::dispute::command dispute_command(const object& dispute, const payment_name& payment) {
   const auto currency = access::text_in(dispute, "currency");
   const auto amount = from_stripe(integer_in(dispute, "amount"), currency);
   const auto reason = access::text_in(dispute, "reason");
@@ -71,9 +71,16 @@ processor::dispute::command dispute_command(const object& dispute, const std::st
   if (const auto effect = balance_effect_of(dispute); effect && !effect->currency.empty())
     fee = from_stripe(effect->fees, effect->currency);
   const auto outcome = outcome_of_dispute(dispute);
-  if (!outcome) return processor::dispute::open{payment_id, amount, reason, is_inquiry(dispute), fee};
-  return processor::dispute::close{
-      payment_id, amount, reason, *outcome, is_inquiry(dispute), fee, from_stripe(lost_units(dispute), currency)};
+  if (!outcome)
+    return processor::dispute::open{payment.id, amount, reason, is_inquiry(dispute), fee, payment.is_top_up()};
+  return processor::dispute::close{payment.id,
+                                   amount,
+                                   reason,
+                                   *outcome,
+                                   is_inquiry(dispute),
+                                   fee,
+                                   from_stripe(lost_units(dispute), currency),
+                                   payment.is_top_up()};
 }
 
 result<dispute_totals> read_disputes(session& stripe, const intent& payment) {

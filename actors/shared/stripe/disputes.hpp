@@ -9,7 +9,7 @@
 namespace bv::stripe {
 
 /// The command that records a Stripe dispute object as it is now.
-processor::dispute::command dispute_command(const object& dispute, const std::string& payment_id);
+processor::dispute::command dispute_command(const object& dispute, const payment_name& payment);
 
 /// The disputes of one PaymentIntent.
 struct dispute_totals {

@@ -51,11 +51,15 @@ fields page_form(const errand& task, std::int64_t units) {
 }
 
 /// Returns the first response again for 24 hours, so the session's `status` may be out of date.
-result<object> create_page(const errand& task) {
+result<object> create_page(const errand& task, bool passes_stored_failures) {
   if (task.return_origin.empty())
     return failure(error_kind::conflict, "provider_refused", "the shop has no public URL: set [stripe] return_url");
   BV_ASSIGN(const auto units, to_stripe(task.asked.amount));
-  BV_ASSIGN(auto page, task.stripe.post("/v1/checkout/sessions", page_form(task, units), page_key(task)));
+  const std::string path = "/v1/checkout/sessions";
+  const auto form = page_form(task, units);
+  // A page that a failed request created is harmless, because nobody learns its URL.
+  BV_ASSIGN(auto page, passes_stored_failures ? task.stripe.create(path, form, page_key(task))
+                                              : task.stripe.post(path, form, page_key(task)));
   task.intents.remember(page_key(task), access::text_in(page, "id"));
   return page;
 }
@@ -76,29 +80,32 @@ std::optional<intent> intent_in_page(const errand& task, const object& page) {
   return found;
 }
 
-result<std::optional<std::string>> find_open_page(const errand& task) {
-  std::optional<std::string> page_id;
+result<std::vector<std::string>> find_open_pages(const errand& task) {
+  std::vector<std::string> page_ids;
   const auto visit = [&, digest = task.name.digest()](const object& page) {
     const auto name = intent_of(page).made_for;
-    if (name && name->digest() == digest) page_id = access::text_in(page, "id");
-    return !page_id;
+    if (name && name->digest() == digest) page_ids.push_back(access::text_in(page, "id"));
+    return true;
   };
   BV_ASSIGN(const bool read_all,
             task.stripe.walk("/v1/checkout/sessions", {{"status", "open"}}, hosted_list_pages_max, visit));
-  if (page_id || read_all) return page_id;
+  if (!page_ids.empty() || read_all) return page_ids;
   return failure(error_kind::unavailable, "payment_not_found",
                  "Stripe has too many open pages to find " + task.name.id);
 }
 
-/// Empty if no page of the payment is open, or can be opened by a delayed request.
-result<std::optional<std::string>> find_or_create_page(const errand& task) {
-  if (auto page_id = known_page_id(task)) return page_id;
-  if (!has_expiry(task)) return std::nullopt;  // the checkout has ended, and has closed its page
-  const auto page = create_page(task);
-  if (page) return access::text_in(*page, "id");
-  // Stripe may have forgotten the key or stored a 500 under it, or the return URL may have changed.
-  if (is_refusal(page.error()) || page.error().context == "api_error") return find_open_page(task);
-  return failure(page.error());
+/// Returns the page's PaymentIntent, if it has one.
+result<std::optional<std::string>> expire_page(const errand& task, const std::string& page_id) {
+  auto page = task.stripe.post(page_path(page_id) + "/expire", {{"expand[]", "payment_intent"}});
+  if (!page && is_refusal(page.error())) page = read_page(task, page_id);
+  if (!page) return failure(page.error());
+  const auto paid = intent_in_page(task, *page);
+  const auto status = access::text_in(*page, "status");
+  const bool is_settled = status == "complete" && paid && paid->at != intent::stage::unconfirmed;
+  if (status != "expired" && !is_settled)
+    return failure(error_kind::unavailable, "payment_changed", page_id + " is being paid right now");
+  if (!paid) return std::nullopt;
+  return paid->id;
 }
 
 result<std::optional<std::string>> find_hosted_intent(const errand& task) {
@@ -119,7 +126,7 @@ std::string return_origin(const config::values& chosen, const std::string& tenan
 }
 
 result<processor::acknowledgement> open_page(const errand& task) {
-  const auto page = create_page(task);
+  const auto page = create_page(task, true);
   if (!page) return is_refusal(page.error()) ? page_declined(page.error().message) : failure(page.error());
   processor::acknowledgement opened;
   opened.page_id = access::text_in(*page, "id");
@@ -149,18 +156,16 @@ result<processor::acknowledgement> check_page(const errand& task) {
 }
 
 result<std::optional<std::string>> close_page(const errand& task) {
-  BV_ASSIGN(const auto page_id, find_or_create_page(task));
-  if (!page_id) return find_hosted_intent(task);
-  auto page = task.stripe.post(page_path(*page_id) + "/expire", {{"expand[]", "payment_intent"}});
-  if (!page && is_refusal(page.error())) page = read_page(task, *page_id);
-  if (!page) return failure(page.error());
-  const auto paid = intent_in_page(task, *page);
-  const auto status = access::text_in(*page, "status");
-  const bool is_settled = status == "complete" && paid && paid->at != intent::stage::unconfirmed;
-  if (status != "expired" && !is_settled)
-    return failure(error_kind::unavailable, "payment_changed", *page_id + " is being paid right now");
-  if (!paid) return std::nullopt;
-  return paid->id;
+  if (const auto page_id = known_page_id(task)) return expire_page(task, *page_id);
+  if (!has_expiry(task)) return find_hosted_intent(task);  // the checkout has ended, and has closed its page
+  // Creating the page first keeps a delayed request from opening it.
+  const auto page = create_page(task, false);
+  if (page) return expire_page(task, access::text_in(*page, "id"));
+  // Stripe may have forgotten the key or stored a 500 under it, or the return URL may have changed.
+  if (!is_refusal(page.error()) && page.error().context != "api_error") return failure(page.error());
+  BV_ASSIGN(const auto open_pages, find_open_pages(task));
+  for (const auto& page_id : open_pages) BV_TRY(expire_page(task, page_id));
+  return find_hosted_intent(task);
 }
 
 std::optional<runtime::command_request> page_signal_for(std::string_view event_body, const std::string& shop) {
@@ -171,7 +176,7 @@ std::optional<runtime::command_request> page_signal_for(std::string_view event_b
   const auto name = page ? intent_of(*page).made_for : std::nullopt;
   if (!name || name->shop != shop) return std::nullopt;
   using processor::purpose;
-  const auto paid_for = name->purpose == to_string(purpose::top_up) ? purpose::top_up : purpose::order;
+  const auto paid_for = name->is_top_up() ? purpose::top_up : purpose::order;
   const auto saga = entity_key::make(name->tenant, "saga", processor::page_saga_id(paid_for, name->id));
   if (!saga) return std::nullopt;
 

@@ -3,6 +3,8 @@
 #include <bitvelocity/adapter/documents.hpp>
 #include <bitvelocity/toolkit/encoding.hpp>
 
+#include "actors/shared/processor/contracts/payment_processor.hpp"
+
 namespace bv::stripe {
 namespace {
 
@@ -15,6 +17,8 @@ intent::stage stage_of(std::string_view status) {
 }  // namespace
 
 std::string payment_name::digest() const { return to_hex(sha256(shop + "/" + tenant + "/" + purpose + "/" + id)); }
+
+bool payment_name::is_top_up() const { return purpose == to_string(processor::purpose::top_up); }
 
 fields payment_name::metadata() const {
   return {{"metadata[" + std::string(digest_field) + "]", digest()},
@@ -36,6 +40,10 @@ intent intent_of(const object& told) {
   if (const auto* const charge = access::object_in(told, "latest_charge")) {
     read.refunded = integer_in(*charge, "amount_refunded");
     read.ever_disputed = access::truth_in(*charge, "disputed");
+    if (const auto* const transaction = access::object_in(*charge, "balance_transaction")) {
+      read.fee_currency = text_in(*transaction, "currency");
+      read.fee = integer_in(*transaction, "fee");
+    }
   }
   return read;
 }

@@ -15,6 +15,7 @@ struct payment_name {
   /// Stands for all four, in idempotency keys and searches: those ignore the case of letters.
   [[nodiscard]] std::string digest() const;
   [[nodiscard]] fields metadata() const;
+  [[nodiscard]] bool is_top_up() const;
 };
 inline constexpr std::string_view digest_field = "bv_payment";
 
@@ -26,8 +27,10 @@ struct intent {
   stage at = stage::unconfirmed;
   std::optional<payment_name> made_for;  ///< nothing if somebody else has made it
   std::int64_t held = 0, taken = 0;
-  std::int64_t refunded = 0;   ///< known only if `latest_charge` was expanded
-  bool ever_disputed = false;  ///< likewise
+  std::int64_t refunded = 0;      ///< known only if `latest_charge` was expanded
+  bool ever_disputed = false;     ///< likewise
+  std::string fee_currency = {};  ///< empty unless the charge's `balance_transaction` was expanded too
+  std::int64_t fee = 0;
 };
 intent intent_of(const object& told);
 result<intent> read_intent(session& stripe, const std::string& id);

@@ -64,8 +64,15 @@ result<std::string> intent_finder::make(session& stripe, const payment_name& of,
                            {"currency", currency_of(amount)},
                            {"capture_method", "manual"},
                            {"payment_method_types[]", "card"}});
-  BV_ASSIGN(const auto made, stripe.post("/v1/payment_intents", form, "intent-" + of.digest()));
-  auto id = access::text_in(made, "id");
+  const auto key = "intent-" + of.digest();
+  auto made = stripe.post("/v1/payment_intents", form, key);
+  if (!made && made.error().code == "provider_failure_stored") {
+    BV_ASSIGN(const auto found, find(stripe, of, {.is_recent = true}));
+    if (found.id) return *found.id;
+    if (found.sure) made = stripe.create("/v1/payment_intents", form, key);
+  }
+  if (!made) return failure(made.error());
+  auto id = access::text_in(*made, "id");
   remember(of.digest(), id);
   return id;
 }

@@ -47,7 +47,8 @@ struct provider::parts {
     BV_TRY(decode(request.body, asked));
     BV_TRY(validate(asked));
     // The last request must end before the call times out.
-    const auto last_start = request.deadline - stripe.chosen().answer_within;
+    auto last_start = request.deadline - stripe.chosen().answer_within;
+    if (asked.authorize_by != timestamp{}) last_start = std::min(last_start, asked.authorize_by);
     session talk(stripe, [&] { return stopping || time.now() >= last_start; },
                  {request.trace, request.tracing, request.tenant});
     const payment_name name{stripe.chosen().shop, request.tenant, std::string(to_string(asked.purpose)),

@@ -79,7 +79,7 @@ result<acknowledgement> create_refund(const errand& task, const intent& payment,
   if (disputes.chargeback_open)
     return failure(error_kind::conflict, "payment_disputed",
                    "Stripe cannot refund " + payment.id + " while it is disputed");
-  const auto created = task.stripe.post("/v1/refunds", form, idempotency_key);
+  const auto created = task.stripe.create("/v1/refunds", form, idempotency_key);
   if (created) return acknowledge_refund(outcome_of_refund(*created));
   if (created.error().context != "charge_already_refunded") return failure(created.error());
   return failure(error_kind::unavailable, "payment_changed", payment.id + " was refunded in the meantime");

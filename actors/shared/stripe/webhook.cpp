@@ -35,8 +35,9 @@ result<event_subject> subject_of_event(std::string_view body) {
 runtime::command_request refund_request(const object& refund, const payment_name& payment) {
   const auto report = report_of_refund(refund, payment.id);
   const auto business_id = report.outcome.id + "~" + std::string(to_string(report.outcome.status));
-  return sagas::to_request(sagas::to_saga(std::string(processor::refund_report_saga), business_id, report),
-                           payment.tenant, {}, {.source = runtime::origin::node});
+  const auto saga = payment.is_top_up() ? processor::top_up_refund_report_saga : processor::refund_report_saga;
+  return sagas::to_request(sagas::to_saga(std::string(saga), business_id, report), payment.tenant, {},
+                           {.source = runtime::origin::node});
 }
 
 }  // namespace
@@ -52,13 +53,12 @@ result<std::optional<runtime::command_request>> hear(api& stripe, std::string_vi
   BV_ASSIGN(const auto told, stripe.get(path_of(subject.kind, subject.id), {{"expand[]", "payment_intent"}}));
   const auto* const paid = access::object_in(told, "payment_intent");
   const auto payment = paid ? intent_of(*paid).made_for : std::nullopt;
-  if (!payment || payment->shop != stripe.chosen().shop || payment->purpose != to_string(processor::purpose::order))
-    return std::nullopt;
+  if (!payment || payment->shop != stripe.chosen().shop) return std::nullopt;
 
   runtime::command_request request;
   BV_ASSIGN(request.entity, entity_key::make(payment->tenant, "dispute", subject.id));  // also checks the tenant
   if (subject.kind == "refunds") return refund_request(told, *payment);
-  request.command = dispute::contract::encode(dispute_command(told, payment->id));
+  request.command = dispute::contract::encode(dispute_command(told, *payment));
   request.from.source = runtime::origin::node;
   return request;
 }

@@ -1,4 +1,5 @@
 #include "actors/shop/commerce/commerce.hpp"
+#include "actors/shop/commerce/retained_invoices.hpp"
 #include "actors/shop/commerce/rules/orders/open_items.hpp"
 #include "actors/shop/commerce/rules/sample_data.hpp"
 #include "actors/shop/commerce/rules/shop_rules.hpp"
@@ -24,6 +25,7 @@ bv::domain domain() {
           .sample(sample_catalogue())
           .configured({shop_table(), [](const config::values& all) { return settings_of(all.of<shop_choices>()); }});
   made.open_item = open_item;
+  made.retained = retained_invoice;
   return made;
 }
 

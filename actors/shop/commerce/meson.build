@@ -21,6 +21,8 @@ sources = files(
   'rules/payments/payment_methods.cpp', 'rules/payments/payment_waits.cpp', 'sagas/waiting_payments.cpp',
   'rules/orders/open_items.cpp', 'rules/orders/decisions.cpp', 'rules/orders/evolve.cpp', 'rules/orders/parcels.cpp',
   'rules/orders/refund_parts.cpp', 'rules/orders/returns.cpp',
+  'rules/orders/replacements.cpp', 'retained_invoices.cpp',
+  'rules/payments/charges.cpp', 'rules/refunds/wallet_repayments.cpp', 'sagas/direct_charge.cpp',
   'rules/orders/refund_reports.cpp', 'sagas/pay_out.cpp',
   'rules/refunds/chargebacks.cpp', 'rules/refunds/refunds.cpp', 'rules/refunds/reports.cpp', 'rules/refunds/requests.cpp',
   'rules/pricing/bills.cpp', 'rules/pricing/discounts.cpp', 'rules/pricing/goods.cpp', 'rules/pricing/shares.cpp',
@@ -77,7 +79,7 @@ saga_tests = files('tests/sagas/checkout_test.cpp', 'tests/sagas/commerce_domain
   'tests/sagas/shop_world.cpp', 'tests/trade/after_the_order_test.cpp', 'tests/trade/conditions_test.cpp', 'tests/trade/desk_test.cpp', 'tests/trade/money_properties_test.cpp',
   'tests/trade/prices_test.cpp')
 saga_tests += files('tests/trade/books_test.cpp', 'tests/trade/partial_returns_test.cpp', 'tests/trade/return_properties_test.cpp',
-  'tests/trade/tax_rules_test.cpp')
+  'tests/trade/kept_goods_properties_test.cpp', 'tests/trade/kept_goods_test.cpp', 'tests/trade/tax_rules_test.cpp')
 sim_tests = files('tests/sim/books_agree_test.cpp', 'tests/sim/limits_hold_test.cpp',
   'tests/sim/cart_model_test.cpp', 'tests/sim/commerce_fold_test.cpp', 'tests/sim/facts_known_test.cpp',
   'tests/sim/money_conserved_test.cpp', 'tests/sim/never_oversold_test.cpp', 'tests/sim/operators_test.cpp', 'tests/sim/outage_test.cpp',

@@ -1,5 +1,6 @@
 test('e2e crash_rounds', python, args: files('e2e/crash_rounds.py'), suite: ['e2e', 'rounds', 'app/shop'], timeout: 600, kwargs: e2e_test)
 test('e2e day_end_test', python, args: files('e2e/day_end_test.py'), suite: ['e2e', 'app/shop'], timeout: 180, kwargs: e2e_test)
+test('e2e documents_test', python, args: files('e2e/documents_test.py'), suite: ['e2e', 'app/shop'], timeout: 180, kwargs: e2e_test)
 test('e2e first_order_test', python, args: files('e2e/first_order_test.py'), suite: ['e2e', 'answers', 'app/shop'], timeout: 120,
   kwargs: e2e_test + {'depends': [bv, first_order]})
 test('e2e live_sales_test', python, args: files('e2e/live_sales_test.py'), suite: ['e2e', 'app/shop'], timeout: 120, kwargs: e2e_test)
@@ -19,7 +20,7 @@ foreach name, suites : {'web/desk_amounts': [], 'web/desk_orders': [], 'web/shop
     'web/desk_closing': ['browser'], 'web/desk_goods': ['browser'], 'web/desk_live_sales': ['browser'], 'web/desk_refunds': ['browser'],
     'web/desk_review': ['browser'], 'web/desk_rights': ['browser'], 'web/desk_transfers': ['browser'], 'web/shop_login': ['browser'],
     'web/shop_offline': ['browser'], 'web/shop_payment': ['browser'], 'web/shop_recommendations': ['browser'],
-    'web/storefront_settings': ['browser'], 'web/support': ['browser']}
+    'web/storefront_settings': ['browser'], 'web/support': ['browser'], 'web/desk_kept_goods': ['browser']}
   test('web ' + fs.name(name), node, args: [web_runner, files(name + '_test.ts')], suite: web_suites + suites + 'app/shop', kwargs: web_test)
 endforeach
 if 'feed' in included_apps
@@ -27,5 +28,7 @@ if 'feed' in included_apps
     kwargs: web_test)
 endif
 if has_all_apps
+  test('web desk_disputes', node, args: [web_runner, files('web/desk_disputes_test.ts')], suite: web_suites + ['browser', 'app/shop'],
+    kwargs: web_test)
   test('web showroom', node, args: [web_runner, files('web/showroom_test.ts')], suite: web_suites + ['browser', 'app/shop'], kwargs: web_test)
 endif

@@ -58,7 +58,7 @@ struct State $Bv.doc("The current state of the account. Amounts are in minor uni
   owner @1 :Text $Bv.owner;
   kind @2 :Kind;
   currency @3 :Text;
-  balance @4 :Int64;
+  balance @4 :Int64 $Bv.doc("A wallet is below 0 if the provider took back a top-up that was already spent.");
   held @5 :Int64 $Bv.doc("The part of the balance that is on hold.");
   available @6 :Int64 $Bv.doc("The balance minus the held amount.");
   holds @7 :List(Hold) $Bv.key("id") $Bv.maxLength(1200);
@@ -97,6 +97,11 @@ struct Post {
   holdId @0 :Text $Bv.minLength(1) $Bv.maxLength(128);
   amount @1 :Money $Bv.optional $Bv.ifAbsent("the full amount") $Bv.doc("Defaults to the full amount. Any remainder is released.");
   memo @2 :Text $Bv.personal $Bv.maxLength(140) $Bv.optional;
+}
+struct HoldForProvider {
+  holdId @0 :Text $Bv.minLength(1) $Bv.maxLength(128);
+  to @1 :Text $Bv.entityId;
+  amount @2 :Money;
 }
 struct Release { holdId @0 :Text $Bv.minLength(1) $Bv.maxLength(128); }
 
@@ -165,6 +170,9 @@ struct Command {
     settle @9 :Settle $Bv.scope("merchant:manage") $Bv.route(method = "POST", path = "/api/accounts/{id}/settlements", success = 202, location = "/api/accounts/{id}/statement?transfer={settlementId}")
         $Bv.doc("Pays out a merchant's funds, minus the fee.")
         $Bv.rejects([.accountUnknown, .notOwner, .notMerchant, .nothingToSettle, .tooManyHolds]);
+    holdForProvider @10 :HoldForProvider $Bv.internal
+        $Bv.doc("Holds money that the payment provider has already moved, regardless of the balance and the limits. Idempotent.")
+        $Bv.rejects([.accountUnknown, .notOwner, .amountNotPositive, .amountTooLarge, .currencyMixed, .tooManyHolds]);
   }
 }
 

@@ -42,6 +42,15 @@ struct Refund {
   at @4 :Int64 $Bv.instant;
 }
 
+struct Withdrawal $Bv.doc("A refund or a dispute of a top-up at the provider.") {
+  id @0 :Text $Bv.minLength(1) $Bv.maxLength(128) $Bv.doc("The provider's ID.");
+  minor @1 :Int64 $Bv.min(0) $Bv.max(1000000000000000) $Bv.doc("What the provider has taken back and not returned.");
+  isDispute @2 :Bool;
+  open @3 :Bool $Bv.doc("The chargeback is not decided yet.");
+  failed @4 :Bool $Bv.doc("The refund failed, which is final.");
+  at @5 :Int64 $Bv.instant $Bv.doc("When it was first reported.");
+}
+
 struct State $Bv.doc("The current state of the payment.") $Bv.route(method = "GET", path = "/api/payment-intents/{id}") $Bv.scope("wallet:read")
     $Bv.grants(role = "approver", scopes = ["wallet:read:any", "payment:approve:any"]) {
   id @0 :Text;
@@ -60,6 +69,8 @@ struct State $Bv.doc("The current state of the payment.") $Bv.route(method = "GE
   approvedBy @13 :Text;
   redirectUrl @14 :Text $Bv.doc("The provider's payment page, while a top-up waits for the customer there.");
   payBy @15 :Int64 $Bv.instant $Bv.doc("Until when the customer can pay on that page.");
+  withdrawals @16 :List(Withdrawal) $Bv.key("id") $Bv.maxLength(100);
+  reclaimedMinor @17 :Int64 $Bv.doc("What the withdrawals have taken from the wallet.");
 }
 
 struct PayBarcode {
@@ -76,6 +87,7 @@ struct TopUp {
   hosted @1 :Bool $Bv.doc("The customer pays on the provider's page, at the payment's `redirectUrl`.") $Bv.example("false");
 }
 struct AwaitCustomer { redirectUrl @0 :Text $Bv.maxLength(2048); }
+struct RecordWithdrawal { withdrawal @0 :Withdrawal; }
 struct Approve {}
 struct Decline { reason @0 :Text $Bv.minLength(1) $Bv.maxLength(200) $Bv.example("\"not known to us\""); }
 struct MakeRefund {
@@ -149,6 +161,8 @@ struct Command {
         $Bv.rejects([.intentUnknown]);
     awaitCustomer @10 :AwaitCustomer $Bv.internal $Bv.doc("Records the page on which the customer pays a top-up.")
         $Bv.rejects([.intentUnknown]);
+    recordWithdrawal @11 :RecordWithdrawal $Bv.internal $Bv.doc("Records the state of a refund or dispute of a top-up. Its change is booked on the wallet.")
+        $Bv.rejects([.tooManyRefunds]);
   }
 }
 
@@ -173,6 +187,13 @@ struct Refused { reason @0 :Text; at @1 :Int64 $Bv.instant; }
 struct Collecting { reference @0 :Text; at @1 :Int64 $Bv.instant; }
 struct RefundAsked { refund @0 :Refund; from @1 :Text; to @2 :Text; currency @3 :Text; }
 struct RefundEnded { refundId @0 :Text; reason @1 :Text; at @2 :Int64 $Bv.instant; }
+struct WithdrawalRecorded {
+  withdrawal @0 :Withdrawal;
+  reclaimed @1 :Money $Bv.doc("What leaves the wallet for this change. Negative if it returns.");
+  wallet @2 :Text;
+  transferId @3 :Text;
+  at @4 :Int64 $Bv.instant;
+}
 struct RiskAssessed { assessment @0 :Risk.Assessment $Bv.internal; at @1 :Int64 $Bv.instant; }
 
 struct Event {
@@ -187,5 +208,6 @@ struct Event {
     refundEnded @7 :RefundEnded;
     customerAwaited @8 :CustomerAwaited;
     riskAssessed @9 :RiskAssessed $Bv.doc("Emitted only while fraud scoring is on.");
+    withdrawalRecorded @10 :WithdrawalRecorded;
   }
 }

@@ -50,7 +50,7 @@ struct StatementPage {
   lag @3 :UInt64 $Bv.doc("Number of events that the read model has yet to apply.");
 }
 
-# What moved on an account in a day (UTC). The day is closed when another has begun: nothing is added to it any more.
+# What moved on an account in a day. The day is closed when another has begun: nothing is added to it any more.
 struct DayRow {
   day @0 :Int64 $Bv.instant $Bv.doc("The start of the day.");
   received @1 :Int64;
@@ -73,6 +73,7 @@ struct DayPage {
   items @1 :List(DayRow);
   nextCursor @2 :Text $Bv.optional $Bv.doc("Absent on the last page.");
   lag @3 :UInt64 $Bv.doc("Number of events that the read model has yet to apply.");
+  timeZone @4 :Text $Bv.doc("That of the store settings, or UTC.");
 }
 
 const cursorInvalid :Bv.Rejection = (code = "cursor_invalid", why = "The cursor was not returned by this list.");

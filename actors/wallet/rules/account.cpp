@@ -236,6 +236,15 @@ decision on(const state& now, const put_on_hold& wish, const runtime::context& a
   return with_assessment(std::move(events), now, wish.hold_id, wish.to, wish.amount, about);
 }
 
+decision on(const state& now, const hold_for_provider& cmd, const runtime::context& ctx) {
+  if (now.holds.find(cmd.hold_id)) return std::vector<event>{};
+  BV_TRY(require_owner(now, ctx));
+  BV_TRY(require_amount(now, cmd.amount));
+  BV_TRY(require_room(now, ctx));
+  const hold promised{cmd.hold_id, cmd.to, cmd.amount.minor, ctx.now + held_until_sent, true};
+  return std::vector<event>{held{promised, ctx.now}};
+}
+
 /// Whether a hold is a new payment to a person or a merchant. A refund is owed, so it reaches a closed account too. Its
 /// hold is the shop's, or has the ID `INTENT~REFUND`.
 bool is_new_payment(const state& current, const hold& promised) {

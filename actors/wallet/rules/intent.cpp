@@ -11,6 +11,7 @@
 #include "actors/shared/processor/payment_page.hpp"
 #include "actors/wallet/payments.hpp"
 #include "actors/wallet/rules/payment_risk.hpp"
+#include "actors/wallet/rules/withdrawals.hpp"
 #include "actors/wallet/views/accounts.hpp"
 #include "actors/wallet/views/barcodes.hpp"
 

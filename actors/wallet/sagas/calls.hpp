@@ -27,6 +27,8 @@ using sagas::to;
 /// What a saga waits for: a person's yes, and the processor's.
 inline constexpr std::string_view approved_signal = "approved", confirmed_signal = "confirmed";
 
+inline constexpr std::string_view withdrawal_saga = "payments.book-withdrawal";
+
 /// Longer than any of them waits before it sends. If an outage of all nodes outlasts it, the saga is compensated.
 inline constexpr std::uint32_t held_for_s = 30 * 24 * 3600;
 

@@ -13,6 +13,8 @@ sagas::definition pay_when_approved();
 sagas::definition top_up();
 /// For the runs that were started before an upgrade from 0.2.0 was complete.
 sagas::definition top_up_v1();
+/// Moves what the provider has taken back of a top-up, or has returned, between the wallet and the outside world.
+sagas::definition book_withdrawal();
 /// Money goes back to whoever paid.
 sagas::definition refund_payment();
 /// A merchant is paid what came in, less the fee.

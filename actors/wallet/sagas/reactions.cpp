@@ -1,3 +1,5 @@
+#include <bitvelocity/toolkit/encoding.hpp>
+
 #include "actors/wallet/sagas/calls.hpp"
 #include "base/schema/sagas/saga.hpp"
 
@@ -35,6 +37,15 @@ call start_refund(const intent::refund_asked& fact, const intent::state& now) {
                         giving_back{now.id, fact.refund.id, fact.from, fact.to, {fact.refund.minor, fact.currency}});
 }
 
+std::vector<call> start_withdrawal(const intent::withdrawal_recorded& fact, const intent::state& now) {
+  if (fact.reclaimed.minor == 0) return {};
+  movement input{fact.transfer_id, now.to, now.from, fact.reclaimed,
+                 fact.withdrawal.is_dispute ? "chargeback" : "top-up-refunded"};
+  if (fact.reclaimed.minor < 0)
+    input = {fact.transfer_id, now.from, now.to, {-fact.reclaimed.minor, fact.reclaimed.currency}, "top-up-restored"};
+  return {sagas::to_saga(std::string(withdrawal_saga), to_hex(hash128(fact.transfer_id)), input)};
+}
+
 /// Two merchants may call a settlement alike.
 call start_settlement(const account::settlement_began& fact, const account::state& now) {
   const settlement input{fact.settlement_id, now.id,      fact.fee.currency, fact.fee.minor,
@@ -64,12 +75,13 @@ std::vector<sagas::reaction> reactions() {
       when_with_state<intent::contract, intent::collecting>("confirm-top-up", confirm_top_up)
           .ignore_rejection("saga_over"),
       when_with_state<intent::contract, intent::refund_asked>("start-refund-payment", start_refund),
+      when_with_state<intent::contract, intent::withdrawal_recorded>("start-withdrawal", start_withdrawal),
       when_with_state<account::contract, account::settlement_began>("start-settlement", start_settlement),
   };
 }
 
 std::vector<sagas::definition> definitions() {
-  return {pay(), pay_when_approved(), top_up(), top_up_v1(), refund_payment(), settle_merchant()};
+  return {pay(), pay_when_approved(), top_up(), top_up_v1(), book_withdrawal(), refund_payment(), settle_merchant()};
 }
 
 }  // namespace bv::payments_sagas

@@ -75,6 +75,14 @@ call refuse_top_up(const movement& of, const story& so_far) {
   return to<intent::contract>(of.intent_id, intent::refuse{reason_of(so_far)});
 }
 
+/// Held first, so that the money moves once however late the saga is redriven. `intent_id` is the transfer's ID.
+call hold_withdrawal(const movement& of) {
+  return to<account::contract>(of.from, account::hold_for_provider{of.intent_id, of.to, of.amount});
+}
+call post_withdrawal(const movement& of) {
+  return to<account::contract>(of.from, account::post{of.intent_id, std::nullopt, of.memo});
+}
+
 }  // namespace
 
 // One line a thing that happens.
@@ -113,6 +121,17 @@ sagas::definition top_up() {
 
       .step("settle")
           .call(settle_top_up)
+          .retry(processor::until_answered);
+}
+
+sagas::definition book_withdrawal() {
+  return sagas::saga<movement>(std::string(withdrawal_saga), sagas::version{1})
+      .step("hold the money").point_of_no_return()
+          .call(hold_withdrawal)
+          .retry(processor::until_answered)
+
+      .step("send it")
+          .call(post_withdrawal)
           .retry(processor::until_answered);
 }
 

@@ -4,6 +4,7 @@
 
 #include <bitvelocity/simulation/checker.hpp>
 #include <map>
+#include <set>
 #include <string>
 #include <tuple>
 
@@ -28,6 +29,7 @@ class books_balance_checker final : public judge {
         const auto* asked = std::get_if<intent::asked>(&event);
         if (asked && asked->purpose == intent::purpose::top_up)
           top_ups_[{record.node, asked->to, asked->id}] = asked->amount.minor;
+        if (const auto* fact = std::get_if<intent::withdrawal_recorded>(&event)) note_withdrawal(record, *fact);
       });
     if (record.entity.type() != "account") return;
     const auto complain = [&](const std::string& what) {
@@ -38,6 +40,8 @@ class books_balance_checker final : public judge {
                          of(record) = {0, fact.kind == account::kind::outside};
                        },
                        [&](const account::sent& fact) {
+                         if (withdrawals_.erase({record.node, std::string(record.entity.id()), fact.transfer_id}) > 0)
+                           of(record).reclaimed += fact.amount.minor;
                          change(record, -fact.amount.minor, fact.balance, complain);
                          leave(record, std::string(record.entity.id()), fact.transfer_id, fact.amount.minor);
                          if (of(record).may_lack) gifts_[{record.node, fact.to, fact.transfer_id}] += fact.amount.minor;
@@ -58,6 +62,8 @@ class books_balance_checker final : public judge {
       report(found, all.now,
              "transfer " + std::get<2>(transfer) + " of " + std::to_string(minor) + " left " + std::get<1>(transfer) +
                  " but never arrived");
+    for (const auto& [node, wallet, transfer] : withdrawals_)
+      report(found, all.now, "the provider took money back, but transfer " + transfer + " never left " + wallet);
     for (const auto& [transfer, minor] : gifts_) {
       const auto asked = top_ups_.find(transfer);
       if (asked == top_ups_.end() || asked->second != minor)
@@ -71,8 +77,15 @@ class books_balance_checker final : public judge {
   struct one_account {
     std::int64_t balance = 0;
     bool may_lack = false;
+    std::int64_t reclaimed = 0;
   };
   using on_its_way = std::tuple<std::uint16_t, std::string, std::string>;  ///< node, who sent it, transfer
+
+  /// The provider's withdrawal may overdraw the wallet, and money that it returns comes from outside.
+  void note_withdrawal(const observed_record& record, const intent::withdrawal_recorded& fact) {
+    if (fact.reclaimed.minor < 0) top_ups_[{record.node, fact.wallet, fact.transfer_id}] = -fact.reclaimed.minor;
+    if (fact.reclaimed.minor > 0) withdrawals_.emplace(record.node, fact.wallet, fact.transfer_id);
+  }
 
   one_account& of(const observed_record& record) { return accounts_[entity_of(record)]; }
 
@@ -82,7 +95,7 @@ class books_balance_checker final : public judge {
     one.balance += by;
     if (one.balance != told)
       complain("it reports a balance of " + std::to_string(told) + ", but has " + std::to_string(one.balance));
-    if (one.balance < 0 && !one.may_lack) complain("its balance is " + std::to_string(one.balance));
+    if (one.balance < -one.reclaimed && !one.may_lack) complain("its balance is " + std::to_string(one.balance));
   }
 
   template <class Complain>
@@ -115,13 +128,15 @@ class books_balance_checker final : public judge {
   std::map<on_its_way, std::int64_t> under_way_;
   /// By node, who got it, transfer: what came out of the outside world, and what was asked of it.
   std::map<on_its_way, std::int64_t> gifts_, top_ups_;
+  std::set<on_its_way> withdrawals_;  ///< that have not left their wallet yet
 };
 
 }  // namespace
 
 invariant books_balance() {
   return {{books_balance_checker::invariant_name,
-           "Every transfer arrives exactly once, no account is overdrawn, and money enters only through top-ups."},
+           "Every transfer arrives exactly once, only a chargeback overdraws an account, and money enters only through "
+           "top-ups."},
           [](const plan&) -> std::unique_ptr<checker> { return std::make_unique<books_balance_checker>(); }};
 }
 

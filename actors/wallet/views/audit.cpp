@@ -51,6 +51,8 @@ result<void> audit::enter_intent(const runtime::logged_event& event) {
   const std::string id(event.entity.id());
   if (const auto* fact = std::get_if<intent::asked>(&happened); fact && fact->purpose == intent::purpose::top_up)
     books_.add_top_up(id, fact->to, fact->amount);
+  if (const auto* fact = std::get_if<intent::withdrawal_recorded>(&happened); fact && fact->reclaimed.minor < 0)
+    books_.add_top_up(fact->transfer_id, fact->wallet, {-fact->reclaimed.minor, fact->reclaimed.currency});
   if (std::holds_alternative<intent::refused>(happened)) books_.refuse_top_up(id);
   return {};
 }

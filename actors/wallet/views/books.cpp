@@ -23,6 +23,8 @@ void books::on(const std::string& id, const account::opened& fact) {
 }
 
 void books::on(const std::string& id, const account::sent& fact) {
+  if (auto& sender = accounts_[id]; sender.kind == account::kind::wallet && realm_of(fact.to) == realm::platform)
+    sender.reclaimed += fact.amount.minor;
   change(id, -fact.amount.minor, fact.balance);
   ++sums_[fact.amount.currency].transfers;
   move({id, fact.transfer_id, fact.to, fact.amount.currency, fact.amount.minor}, 1);
@@ -75,7 +77,7 @@ void books::change(const std::string& id, std::int64_t by, std::int64_t told) {
   if (told - before != by)
     complain("account " + id + " had " + std::to_string(before) + ", received " + std::to_string(by) +
              ", but reports a balance of " + std::to_string(told));
-  if (told < 0 && one.kind != account::kind::outside)
+  if (told < -one.reclaimed && one.kind != account::kind::outside)
     complain("account " + id + " is below 0: " + std::to_string(told));
   // By what the account says, not by what moved: so the sum means something.
   auto& sum = sums_[one.currency];

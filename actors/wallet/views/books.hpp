@@ -51,6 +51,7 @@ class books {
     account::kind kind = account::kind::unopened;
     std::string currency;
     std::int64_t balance = 0;
+    std::int64_t reclaimed = 0;  ///< by the provider, in total. A wallet can be that far below 0
   };
   struct payment {
     std::string from, transfer, to, currency;

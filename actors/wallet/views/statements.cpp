@@ -1,8 +1,10 @@
 // What moved on each account, the newest first, and the sums of each day:
 //   l/<tenant>/<account>/<newest version first><last entry first>   the line
-//   d/<tenant>/<account>/<newest day first>                         the day
+//   d/<tenant>/<account>/<newest first>                             the sums of a quarter of an hour
 //   a/<tenant>/<account>                                            the account's row, for who may read it
+// Every time zone's days begin with a quarter of an hour, so the shop can change its zone without a rebuild.
 
+#include <bitvelocity/toolkit/calendar.hpp>
 #include <bitvelocity/toolkit/listing.hpp>
 #include <bitvelocity/toolkit/projection.hpp>
 #include <bitvelocity/toolkit/rules.hpp>
@@ -11,6 +13,7 @@
 #include "actors/wallet/contracts/account.hpp"
 #include "actors/wallet/payments.hpp"
 #include "actors/wallet/views/accounts.hpp"
+#include "actors/wallet/views/time_zone.hpp"
 
 namespace bv::payments {
 namespace {
@@ -24,9 +27,9 @@ bytes rows_of(char table, std::string_view tenant, std::string_view account) {
   return key;
 }
 
-timestamp day_of(timestamp at) {
-  constexpr auto day = duration(std::chrono::days{1}).count();
-  return {at.ns - at.ns % day};
+timestamp quarter_hour_of(timestamp at) {
+  constexpr auto quarter = duration(std::chrono::minutes{15}).count();
+  return {at.ns - at.ns % quarter};
 }
 
 /// Lines of one event, entered under it.
@@ -38,7 +41,7 @@ class entries {
     rows_.put(rows_of('l', of_.entity.tenant(), of_.entity.id()) + common::ascending(~of_.version) +
                   common::ascending(~std::uint64_t{place}),
               encode(one));
-    const auto began = day_of(one.at);
+    const auto began = quarter_hour_of(one.at);
     auto key = rows_of('d', of_.entity.tenant(), of_.entity.id()) + common::newest_first(began);
     day_row day{.day = began};
     BV_ASSIGN(const auto stored, rows_.get(key));
@@ -58,7 +61,7 @@ class entries {
 class statements_projection final : public runtime::projection {
  public:
   std::string name() const override { return "statements"; }
-  std::uint32_t revision() const override { return 1; }
+  std::uint32_t revision() const override { return 2; }
   runtime::event_order order() const override { return runtime::event_order::per_entity; }
   std::vector<runtime::event_interest> interests() const override {
     return {runtime::interest_in<account::contract, account::opened, account::sent, account::received>()};
@@ -110,34 +113,57 @@ bool wanted(const statement::statement& by, const line& one) {
   return one.at >= by.since && (by.until.ns == 0 || one.at < by.until);
 }
 
-/// The rows of a table that `take` wants, on a page.
-template <class Page, class Row, class Query, class Take>
-result<Page> read_page(char table, const Query& query, const runtime::asking& from, std::string_view tenant,
-                       const runtime::projection_view& view, Take take) {
+result<statement::statement_page> answer_statement(const statement::statement& query, const runtime::asking& from,
+                                                   std::string_view tenant, const runtime::projection_view& view) {
   BV_ASSIGN(const auto of, readable_account(query.account, from, tenant, view));
-  Page page;
-  page.currency = of.currency;
-  const common::index_range all{rows_of(table, tenant, query.account)};
-  BV_ASSIGN(page.next_cursor, common::fill_page(view, all, table, query.cursor, query.limit,
-                                                [&](const common::index_entry& entry) -> result<bool> {
-                                                  Row next;
-                                                  BV_TRY(decode(entry.value, next));
-                                                  if (!take(next)) return false;
-                                                  page.items.push_back(std::move(next));
-                                                  return true;
-                                                }));
+  statement::statement_page page{.currency = of.currency};
+  const auto add_line = [&](const common::index_entry& entry) -> result<bool> {
+    line next;
+    BV_TRY(decode(entry.value, next));
+    if (!wanted(query, next)) return false;
+    page.items.push_back(std::move(next));
+    return true;
+  };
+  BV_ASSIGN(page.next_cursor,
+            common::fill_page(view, {rows_of('l', tenant, query.account)}, 'l', query.cursor, query.limit, add_line));
   return page;
 }
 
-result<statement::statement_page> answer_statement(const statement::statement& query, const runtime::asking& from,
-                                                   std::string_view tenant, const runtime::projection_view& view) {
-  return read_page<statement::statement_page, line>('l', query, from, tenant, view,
-                                                    [&](const line& one) { return wanted(query, one); });
-}
-
+/// The place of the cursor is that of the last quarter of an hour in the page.
 result<statement::day_page> answer_daily_totals(const statement::daily_totals& query, const runtime::asking& from,
                                                 std::string_view tenant, const runtime::projection_view& view) {
-  return read_page<statement::day_page, day_row>('d', query, from, tenant, view, [](const day_row&) { return true; });
+  BV_ASSIGN(const auto of, readable_account(query.account, from, tenant, view));
+  const auto zone = from.known ? from.known->find(time_zone_view_name, time_zone_key(tenant)).value_or("") : "";
+  statement::day_page page{.currency = of.currency, .time_zone = zone.empty() ? "UTC" : zone};
+  const auto prefix = rows_of('d', tenant, query.account);
+  auto first = prefix;
+  if (query.cursor && !query.cursor->empty()) {
+    BV_ASSIGN(const auto place, common::from_cursor('d', *query.cursor));
+    first += place + '\0';
+  }
+  bytes last_place;
+  result<void> decoded;
+  BV_TRY(view.scan(first, common::after_all(prefix), false, [&](bytes_view key, bytes_view value) {
+    day_row quarter;
+    if (decoded = decode(value, quarter); !decoded) return false;
+    if (page.items.empty() || quarter.day < page.items.back().day) {
+      if (page.items.size() == query.limit) {
+        page.next_cursor = common::to_cursor('d', last_place);
+        return false;
+      }
+      const auto midnight = common::beginning_of(common::day_of(quarter.day, page.time_zone), page.time_zone);
+      page.items.push_back({.day = midnight, .balance = quarter.balance});
+    }
+    auto& day = page.items.back();
+    day.received += quarter.received;
+    day.received_count += quarter.received_count;
+    day.sent += quarter.sent;
+    day.sent_count += quarter.sent_count;
+    last_place = key.substr(prefix.size());
+    return true;
+  }));
+  BV_TRY(decoded);
+  return page;
 }
 
 }  // namespace

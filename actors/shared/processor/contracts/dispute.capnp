@@ -32,6 +32,7 @@ struct State $Bv.doc("The current state of the dispute.")
   fee @9 :Money $Bv.optional $Bv.doc("The provider's fees so far, in the currency of the merchant's balance.");
   lostMinor @10 :Int64 $Bv.doc("What the provider withdrew and did not return, in the currency of `amount`. 0 while the dispute is open.");
   numbered @11 :Bool $Bv.internal $Bv.doc("Its last event had a number, so the next one has one too.");
+  wallet @12 :Text $Bv.doc("Set if the payment is a top-up of this wallet.");
 }
 
 struct Open {
@@ -40,6 +41,7 @@ struct Open {
   reason @2 :Text $Bv.maxLength(200) $Bv.optional $Bv.example("\"fraudulent\"");
   inquiry @3 :Bool $Bv.doc("The bank only asks for information. Shipping and refunds remain possible.");
   fee @4 :Money $Bv.optional $Bv.doc("The provider's fees so far, in the currency of the merchant's balance.") $Bv.example("{\"minor\": 500, \"currency\": \"USD\"}");
+  topUp @5 :Bool $Bv.doc("paymentId names a wallet top-up, not the payment of an order.");
 }
 struct Close {
   paymentId @0 :Text $Bv.entityId $Bv.example("\"order-1\"");
@@ -49,6 +51,7 @@ struct Close {
   inquiry @4 :Bool $Bv.doc("It ended as an inquiry, without a chargeback.");
   fee @5 :Money $Bv.optional $Bv.doc("The provider's fees so far, in the currency of the merchant's balance.") $Bv.example("{\"minor\": 500, \"currency\": \"USD\"}");
   lost @6 :Money $Bv.optional $Bv.doc("What the provider withdrew and did not return, if it is not the default: `amount` for a lost dispute, otherwise nothing.") $Bv.example("{\"minor\": 500, \"currency\": \"USD\"}");
+  topUp @7 :Bool $Bv.doc("paymentId names a wallet top-up, not the payment of an order.");
 }
 
 const paymentUnknown :Bv.Rejection = (code = "payment_unknown", why = "There is no such payment.");
@@ -84,6 +87,7 @@ struct Opened {
   inquiry @6 :Bool;
   fee @7 :Money $Bv.optional;
   number @8 :UInt64;
+  wallet @9 :Text $Bv.doc("Set if the payment is a top-up of this wallet.");
 }
 struct Closed {
   outcome @0 :Outcome;

@@ -13,7 +13,7 @@ enum Operation {
   reverse @2;    # let go of what is held, give back what was taken; without effect if there is nothing. An
                  # authorization that arrives after it, late, is declined: else it would hold money for ever
   refund @3;     # give back a part or all of what was taken
-  statement @4;  # tell a page of what became of the payments of orders; answered with a Statement
+  statement @4;  # tell a page of what became of the payments of one purpose; answered with a Statement
   openPage @5;   # create the provider's payment page, on which the customer authorizes the amount
   checkPage @6;  # succeeds once the amount is held; else rejected: payment_pending, payment_abandoned, payment_declined
 }
@@ -36,6 +36,7 @@ struct Instruction {
   pageId @11 :Text $Bv.maxLength(255) $Bv.doc("`pageId` from the response to openPage, if the saga has it.");
   attempt @12 :UInt32 $Bv.doc("For a refund: counts from 0. Each attempt of a reference is paid at most once.");
   refundId @13 :Text $Bv.maxLength(100) $Bv.doc("For a refund: the provider's ID. If set, the refund is only looked up.");
+  authorizeBy @14 :Int64 $Bv.instant $Bv.doc("For an authorization: the caller's deadline, after which it reverses the payment. May be absent.");
 }
 
 enum RefundStatus { paid @0; pending @1; failed @2; }
@@ -72,6 +73,7 @@ struct Entry {
   taken @4 :Int64;
   givenBack @5 :Int64 $Bv.doc("The sum of refunds and lost disputes.");
   disputed @6 :Bool $Bv.doc("A dispute is open.");
+  fee @7 :Money $Bv.optional $Bv.doc("The provider's fee for the payment, in the currency of the merchant's balance.");
 }
 
 struct Statement {

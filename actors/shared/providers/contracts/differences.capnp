@@ -24,6 +24,7 @@ struct Difference {
   paymentId @1 :Text $Bv.doc("Empty if the payment did not originate in this system.");
   ours @2 :Entry $Bv.optional;
   theirs @3 :Entry $Bv.optional;
+  topUp @4 :Bool $Bv.doc("paymentId names a wallet top-up.");
 }
 
 struct ListDifferences $Bv.doc("Differences found by a reconciliation. An empty page is not necessarily the last.")
@@ -46,6 +47,7 @@ struct Run {
   status @0 :Status;
   since @1 :Int64 $Bv.instant;
   settledBy @2 :Int64 $Bv.instant;
+  hasTopUps @3 :Bool;
 }
 
 const cursorInvalid :Bv.Rejection = (code = "cursor_invalid", why = "The cursor was not returned by this list.");

@@ -18,6 +18,7 @@ struct DisputeRow {
   inquiry @6 :Bool;
   fee @7 :Money $Bv.optional;
   lostMinor @8 :Int64 $Bv.doc("What the provider withdrew and did not return.");
+  wallet @9 :Text $Bv.doc("Set if the payment is a top-up of this wallet.");
 }
 
 struct ListDisputes $Bv.doc("Disputes, newest first.")

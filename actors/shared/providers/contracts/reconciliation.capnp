@@ -28,6 +28,7 @@ struct State $Bv.doc("Progress in reading the provider's statement.")
   pages @4 :UInt32;
   payments @5 :UInt64 $Bv.doc("Number of payments reported by the provider.");
   reason @6 :Text $Bv.doc("Why it has failed; empty otherwise.");
+  readsTopUps @7 :Bool $Bv.doc("The payments of orders are read, and the statement continues with wallet top-ups.");
 }
 
 struct Begin {
@@ -54,8 +55,8 @@ struct Command {
 }
 
 struct Began { id @0 :Text; since @1 :Int64 $Bv.instant; settledBy @2 :Int64 $Bv.instant; }
-struct PageWanted { id @0 :Text; number @1 :UInt32; since @2 :Int64 $Bv.instant; cursor @3 :Text; }
-struct PageRead { entries @0 :List(Entry); }
+struct PageWanted { id @0 :Text; number @1 :UInt32; since @2 :Int64 $Bv.instant; cursor @3 :Text; topUps @4 :Bool; }
+struct PageRead { entries @0 :List(Entry); topUps @1 :Bool; }
 struct Finished {}
 struct Failed { reason @0 :Text; }
 

@@ -3,8 +3,10 @@
 #include <bitvelocity/toolkit/money.hpp>
 #include <bitvelocity/toolkit/rules.hpp>
 
+#include "actors/shared/providers/contracts/movements.hpp"
 #include "actors/shared/providers/providers.hpp"
 #include "actors/shared/providers/rules/dispute_revision.hpp"
+#include "actors/shared/providers/views/keys.hpp"
 #include "actors/shop/commerce/views/payment_rows.hpp"
 
 namespace bv::processor::dispute {
@@ -25,30 +27,49 @@ result<std::uint64_t> event_number(const state& now, std::uint64_t number, bool 
   return common::has_nodes_of_0_2(ctx) ? 0 : number;
 }
 
+struct disputed_payment {
+  common::money amount;
+  std::string order_id, wallet;
+};
+
+result<disputed_payment> find_card_payment(const std::string& id, const runtime::context& ctx) {
+  using commerce::payment::status;
+  const auto paid = ctx.find<commerce::payments_by_customer::payment_row>(commerce::payments_view_name,
+                                                                          commerce::payment_key(ctx.self.tenant(), id));
+  if (!paid) return unknown("payment_unknown", "there is no payment " + id, "paymentId");
+  if (paid->provider != commerce::provider::card ||
+      (paid->status != status::captured && paid->status != status::refunded))
+    return rejected("not_disputable", "payment " + id + " has no captured card charge");
+  return disputed_payment{paid->amount, paid->order_id, {}};
+}
+
+/// In any status: the provider may have captured a top-up that was then rejected.
+result<disputed_payment> find_top_up(const std::string& id, const runtime::context& ctx) {
+  BV_TRY(common::require_feature_level(ctx, runtime::level_after_0_3));
+  const auto paid = ctx.find<providers::movements::top_up_row>(providers::provider_statements_name,
+                                                               providers::top_up_key(ctx.self.tenant(), id));
+  if (!paid) return unknown("payment_unknown", "there is no top-up " + id, "paymentId");
+  return disputed_payment{paid->amount, {}, paid->wallet};
+}
+
 /// What opens it; nothing if that has happened. `Word`: either command, for each may be the first that comes.
 template <class Word>
 decision opening(const state& now, const Word& told, const runtime::context& about) {
-  using commerce::payment::status;
   if (told.amount.minor <= 0)
     return malformed("amount_not_positive", "the disputed amount must be positive", "amount.minor");
   if (now.amount) {
-    if (now.payment_id != told.payment_id)
+    if (now.payment_id != told.payment_id || now.wallet.empty() == told.top_up)
       return rejected("dispute_exists", "a dispute with this id belongs to payment " + now.payment_id);
     BV_TRY(common::require_same_currency(*now.amount, told.amount));
     return std::vector<event>{};
   }
   if (about.self.id().size() > id_size_max)
     return malformed("id_too_long", "a dispute's id has at most " + std::to_string(id_size_max) + " characters");
-  const auto paid = about.find<commerce::payments_by_customer::payment_row>(
-      commerce::payments_view_name, commerce::payment_key(about.self.tenant(), told.payment_id));
-  if (!paid) return unknown("payment_unknown", "there is no payment " + told.payment_id, "paymentId");
-  if (paid->provider != commerce::provider::card ||
-      (paid->status != status::captured && paid->status != status::refunded))
-    return rejected("not_disputable", "payment " + paid->id + " has no captured card charge");
-  BV_TRY(common::require_same_currency(paid->amount, told.amount));
+  BV_ASSIGN(const auto paid, (told.top_up ? find_top_up : find_card_payment)(told.payment_id, about));
+  BV_TRY(common::require_same_currency(paid.amount, told.amount));
   BV_ASSIGN(const auto number, event_number(now, 1, told.inquiry, about));
-  return std::vector<event>{opened{std::string(about.self.id()), paid->id, paid->order_id, told.amount,
-                                   told.reason.value_or(""), about.now, told.inquiry, told.fee, number}};
+  return std::vector<event>{opened{std::string(about.self.id()), told.payment_id, paid.order_id, told.amount,
+                                   told.reason.value_or(""), about.now, told.inquiry, told.fee, number, paid.wallet}};
 }
 
 /// Whether a report is older than what is known.
@@ -92,8 +113,8 @@ decision on(const state& now, const close& told, const runtime::context& about) 
 }
 
 void apply(state& now, const opened& fact) {
-  now = {fact.id, fact.payment_id, fact.order_id, fact.amount, fact.reason, status::open,
-         fact.at, fact.at,         fact.inquiry,  fact.fee,    0,           fact.number > 0};
+  now = {fact.id, fact.payment_id, fact.order_id, fact.amount, fact.reason,     status::open, fact.at,
+         fact.at, fact.inquiry,    fact.fee,      0,           fact.number > 0, fact.wallet};
 }
 void apply(state& now, const revised& fact) {
   now.status = fact.status;

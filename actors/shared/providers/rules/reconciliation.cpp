@@ -1,5 +1,6 @@
 #include "actors/shared/providers/contracts/reconciliation.hpp"
 
+#include <bitvelocity/toolkit/rules.hpp>
 #include <chrono>
 
 #include "actors/providers_aggregates.hpp"
@@ -14,8 +15,9 @@ constexpr std::uint32_t pages_max = 10'000;
 /// The provider goes by its own clock, and must not leave out what we compare.
 constexpr duration clocks_differ_max = std::chrono::minutes{10};
 
-page_wanted page(const std::string& id, std::uint32_t number, timestamp since, const std::string& cursor) {
-  return {id, number, since - clocks_differ_max, cursor};
+page_wanted page(const std::string& id, std::uint32_t number, timestamp since, const std::string& cursor,
+                 bool top_ups) {
+  return {id, number, since - clocks_differ_max, cursor, top_ups};
 }
 
 decision on(const state& now, const begin& wish, const runtime::context& about) {
@@ -23,18 +25,18 @@ decision on(const state& now, const begin& wish, const runtime::context& about) 
     return rejected("reconciliation_exists", "this reconciliation has already started; start a new one");
   const began fact{std::string(about.self.id()), about.now - std::chrono::days{wish.days},
                    about.now - std::chrono::seconds{wish.settled_seconds}};
-  return std::vector<event>{fact, page(fact.id, 1, fact.since, {})};
+  return std::vector<event>{fact, page(fact.id, 1, fact.since, {}, false)};
 }
 
-decision on(const state& now, const record_page& told, const runtime::context&) {
+decision on(const state& now, const record_page& told, const runtime::context& ctx) {
   if (now.status != status::reading || told.number != now.pages + 1) return std::vector<event>{};
-  std::vector<event> events{page_read{told.entries}};
-  if (told.next.empty())
+  std::vector<event> events{page_read{told.entries, now.reads_top_ups}};
+  if (told.next.empty() && (now.reads_top_ups || runtime::cluster_is_below(ctx.known, runtime::level_after_0_3)))
     events.emplace_back(finished{});
   else if (told.number >= pages_max)
     events.emplace_back(failed{"too_many_pages"});
   else
-    events.emplace_back(page(now.id, told.number + 1, now.since, told.next));
+    events.emplace_back(page(now.id, told.number + 1, now.since, told.next, now.reads_top_ups || told.next.empty()));
   return events;
 }
 
@@ -49,7 +51,7 @@ void apply(state& now, const began& fact) {
   now.since = fact.since;
   now.settled_by = fact.settled_by;
 }
-void apply(state&, const page_wanted&) {}  // a saga begins with it
+void apply(state& now, const page_wanted& fact) { now.reads_top_ups = fact.top_ups; }
 void apply(state& now, const page_read& fact) {
   ++now.pages;
   now.payments += fact.entries.size();

@@ -1,4 +1,5 @@
 // While a chargeback is open, its order is neither shipped nor refunded. A loss is booked on the payment.
+// The chargeback of a top-up debits the wallet when it opens, as the provider debits the shop.
 //
 // Each event of a dispute starts one saga, which waits for that of the previous event. `open-dispute` and
 // `close-dispute` handle the events without a number, which version 0.2.0 can process too.
@@ -12,6 +13,7 @@
 #include "actors/shared/providers/sagas/sagas.hpp"
 #include "actors/shop/commerce/contracts/order.hpp"
 #include "actors/shop/commerce/contracts/payment.hpp"
+#include "actors/wallet/contracts/intent.hpp"
 
 namespace bv::providers {
 namespace {
@@ -54,20 +56,27 @@ call await_unnumbered_closing(const dispute_change& change) {
 }
 
 call record_on_payment(const dispute_change& change) {
+  if (change.top_up) {
+    const auto withheld_minor = change.chargeback_open ? change.disputed_minor : change.lost_minor;
+    return to<payments::intent::contract>(
+        change.payment_id,
+        payments::intent::record_withdrawal{{change.dispute_id, withheld_minor, true, change.chargeback_open}});
+  }
   return to<commerce::payment::contract>(
       change.payment_id,
       commerce::payment::record_dispute{{change.dispute_id, change.chargeback_open, change.lost_minor}});
 }
-call record_on_order(const dispute_change& change) {
+std::optional<call> record_on_order(const dispute_change& change) {
+  if (change.order_id.empty()) return std::nullopt;
   return to<commerce::order::contract>(change.order_id,
                                        commerce::order::note_dispute{change.dispute_id, change.chargeback_open});
 }
 
 call start_booking(const dispute::revised& fact, const dispute::state& now) {
   const bool chargeback_open = fact.status == dispute::status::open && !fact.inquiry;
-  return sagas::to_saga(
-      std::string(book_dispute), change_id(now.id, fact.number),
-      dispute_change{now.id, now.order_id, now.payment_id, fact.number, chargeback_open, fact.lost_minor});
+  return sagas::to_saga(std::string(book_dispute), change_id(now.id, fact.number),
+                        dispute_change{now.id, now.order_id, now.payment_id, fact.number, chargeback_open,
+                                       fact.lost_minor, !now.wallet.empty(), fact.amount.minor});
 }
 call start_opening(const dispute::opened& fact, const dispute::state& now) {
   if (fact.number > 0) return start_booking(as_revision(fact), now);

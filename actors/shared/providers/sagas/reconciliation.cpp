@@ -18,7 +18,8 @@ using sagas::to;
 constexpr sagas::step_name asking{"ask the provider"};
 
 call ask_for_page(const statement_part& of) {
-  return processor::ask_for_statement(of.reconciliation, of.since, of.cursor);
+  return processor::ask_for_statement(of.reconciliation, of.since, of.cursor,
+                                      of.top_ups ? processor::purpose::top_up : processor::purpose::order);
 }
 
 call give_up(const statement_part& of, const sagas::story& so_far) {
@@ -36,7 +37,7 @@ call record_page(const statement_part& of, const sagas::story& so_far) {
 
 call read_page(const reconciliation::page_wanted& fact) {
   return sagas::to_saga("read-statement", fact.id + "~" + std::to_string(fact.number),
-                        statement_part{fact.id, fact.number, fact.since, fact.cursor});
+                        statement_part{fact.id, fact.number, fact.since, fact.cursor, fact.top_ups});
 }
 
 }  // namespace

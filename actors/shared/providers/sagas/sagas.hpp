@@ -14,6 +14,7 @@ std::vector<sagas::definition> dispute_sagas();
 std::vector<sagas::reaction> dispute_reactions();
 
 sagas::definition book_refund_report();
+sagas::definition book_top_up_refund_report();
 
 sagas::definition read_statement();
 sagas::reaction start_reading();

@@ -1,10 +1,13 @@
 // A wallet as a provider: one saga for each operation of the seam. An authorization is a hold on the customer's wallet
 // for the shop's account, and a capture sends it. What goes back is decided by the debit, and sent by one more saga.
 
+#include <bitvelocity/toolkit/rules.hpp>
+
 #include "actors/shared/processor/calls.hpp"
 #include "actors/shared/providers/contracts/debit.hpp"
 #include "actors/shared/providers/contracts/errands.hpp"
 #include "actors/shared/providers/sagas/sagas.hpp"
+#include "actors/shop/commerce/contracts/payment.hpp"
 #include "actors/wallet/sagas/calls.hpp"
 
 namespace bv::providers {
@@ -64,10 +67,15 @@ call send_back(const repayment& of) {
                                account::post{of.transfer_id, std::nullopt, "refund"});
 }
 
+std::optional<call> report_repayment(const repayment& of) {
+  if (of.payment_id.empty()) return std::nullopt;
+  return to<commerce::payment::contract>(of.payment_id, commerce::payment::repayment{of.transfer_id, of.amount.minor});
+}
+
 call repay(const debit::given_back& fact) {
   const auto number = std::to_string(fact.number);
   return sagas::to_saga("wallet-repay", fact.id + "~" + number,
-                        repayment{transfer_of(fact.id) + "/" + number, fact.wallet, fact.amount});
+                        repayment{transfer_of(fact.id) + "/" + number, fact.wallet, fact.amount, fact.id});
 }
 
 }  // namespace
@@ -117,6 +125,18 @@ std::vector<sagas::definition> wallet_sagas() {
               .retry(processor::until_answered)
           .step("give it back")
               .call(send_back)
+              .retry(processor::until_answered),
+
+      sagas::saga<repayment>("wallet-repay", sagas::version{2})
+          .from_feature_level(runtime::level_after_0_3)
+          .step("hold the money").point_of_no_return()
+              .call(put_aside)
+              .retry(processor::until_answered)
+          .step("give it back")
+              .call(send_back)
+              .retry(processor::until_answered)
+          .step("mark the refund as paid")
+              .call(report_repayment)
               .retry(processor::until_answered),
   };
 }

@@ -9,4 +9,7 @@ namespace bv::providers {
 /// has moved what each of them says, and holds nothing for it.
 std::unique_ptr<sim::domain_book> open_wallet_book();
 
+/// In paid_after_moved.cpp.
+sim::invariant paid_after_moved();
+
 }  // namespace bv::providers

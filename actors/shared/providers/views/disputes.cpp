@@ -25,12 +25,13 @@ class disputes_projection final : public runtime::projection {
     dispute::event happened;
     BV_TRY(dispute::contract::decode(logged.payload, happened));
     const auto tenant = logged.entity.tenant();
-    const auto key = row_key('d', {tenant, logged.entity.id()});
+    const auto key = dispute_key(tenant, logged.entity.id());
     BV_ASSIGN(auto row, row_or_empty<dispute_row>(rows, key));
     const bool was_open = !row.id.empty() && row.status == dispute::status::open;
     if (const auto* fact = std::get_if<dispute::opened>(&happened)) {
       row = {fact->id, fact->payment_id, fact->amount, fact->reason, dispute::status::open, fact->at};
-      rows.put(row_key('t', {tenant, common::newest_first(fact->at) + row.id}), row.id);
+      row.wallet = fact->wallet;
+      rows.put(dispute_times_prefix(tenant) + common::newest_first(fact->at) + row.id, row.id);
     }
     const auto change = std::visit([](const auto& fact) { return dispute::as_revision(fact); }, happened);
     row.status = change.status;
@@ -40,11 +41,12 @@ class disputes_projection final : public runtime::projection {
     row.lost_minor = change.lost_minor;
     rows.put(key, encode(row));
 
-    BV_ASSIGN(auto tally, row_or_empty<dispute_list::tally>(rows, tally_key(tenant, row.payment_id)));
+    const auto of_payment = tally_key(tenant, name_of_payment(!row.wallet.empty(), row.payment_id));
+    BV_ASSIGN(auto tally, row_or_empty<dispute_list::tally>(rows, of_payment));
     if (was_open) --tally.open;
     if (row.status == dispute::status::open) ++tally.open;
     tally.changed_at = std::max(tally.changed_at, change.at);
-    rows.put(tally_key(tenant, row.payment_id), encode(tally));
+    rows.put(of_payment, encode(tally));
     return {};
   }
 };
@@ -52,15 +54,14 @@ class disputes_projection final : public runtime::projection {
 result<dispute_list::dispute_page> list_disputes(const dispute_list::list_disputes& query, const runtime::asking&,
                                                  std::string_view tenant, const runtime::projection_view& view) {
   dispute_list::dispute_page page;
-  BV_ASSIGN(
-      page.next_cursor,
-      common::fill_page(view, {row_key('t', {tenant, ""})}, 'd', query.cursor, query.limit,
-                        [&](const common::index_entry& entry) -> result<bool> {
-                          BV_ASSIGN(auto row, row_or_empty<dispute_row>(view, row_key('d', {tenant, entry.value})));
-                          if (query.only_open && row.status != dispute::status::open) return false;
-                          page.items.push_back(std::move(row));
-                          return true;
-                        }));
+  BV_ASSIGN(page.next_cursor,
+            common::fill_page(view, {dispute_times_prefix(tenant)}, 'd', query.cursor, query.limit,
+                              [&](const common::index_entry& entry) -> result<bool> {
+                                BV_ASSIGN(auto row, row_or_empty<dispute_row>(view, dispute_key(tenant, entry.value)));
+                                if (query.only_open && row.status != dispute::status::open) return false;
+                                page.items.push_back(std::move(row));
+                                return true;
+                              }));
   return page;
 }
 

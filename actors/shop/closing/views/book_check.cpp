@@ -16,6 +16,7 @@
 #include "actors/shop/closing/rules/days.hpp"
 #include "actors/shop/closing/views/closed_days.hpp"
 #include "actors/shop/commerce/rules/orders/refund_parts.hpp"
+#include "actors/shop/commerce/rules/payments/charges.hpp"
 #include "actors/shop/commerce/views/orders_by_customer.hpp"
 #include "actors/shop/commerce/views/payment_rows.hpp"
 #include "actors/shop/commerce/views/sales.hpp"
@@ -60,6 +61,7 @@ class book_totals {
 
   /// Without a refund's ID, the entry is the payment's capture.
   result<void> add_payment(const bv_closing::payment_refund& entry, bool booked_inside) {
+    if (commerce::payment::is_charge(entry.payment_id)) return {};  // the report has only orders
     BV_ASSIGN(const auto sale, find_purchase(entry.payment_id));
     const auto& kept = sale.kept;
     const bool is_capture = entry.refund_id.empty();
@@ -72,9 +74,11 @@ class book_totals {
     const auto& currency = sale.payment.amount.currency;
     const auto minor = is_capture ? sale.payment.amount.minor : entry.minor;
     add_comparison(total_, {book::payments, direction, currency, 0, minor});
-    if (sale.payment.provider == commerce::provider::wallet && !common::is_charge_back(entry.refund_id))
+    const bool by_wallet = sale.payment.provider == commerce::provider::wallet;
+    if (by_wallet && !common::is_charge_back(entry.refund_id))
       add_comparison(total_, {book::ledger, direction, currency, minor, 0});
-    if (!is_reported || minor != (refund ? refund->amount : kept.order.total).minor)
+    const bool missing_in_ledger = by_wallet && !is_capture && sale.payment.waiting_refunds > 0;
+    if (!is_reported || missing_in_ledger || minor != (refund ? refund->amount : kept.order.total).minor)
       add_unmatched_order(total_, sale.payment.order_id);
     return is_reported ? add_document(kept, refund) : result<void>();
   }
@@ -82,6 +86,7 @@ class book_totals {
   result<void> add_ledger_line(const payments::statement::line& line, const std::string& currency, bool booked_inside) {
     if (!line.transfer_id.starts_with(order_transfer_prefix)) return {};
     const auto name = std::string_view(line.transfer_id).substr(order_transfer_prefix.size());
+    if (commerce::payment::is_charge(name)) return {};
     const auto slash = name.find('/');
     const bool is_sale = slash == std::string_view::npos;
     BV_ASSIGN(const auto sale, find_purchase(name.substr(0, slash)));

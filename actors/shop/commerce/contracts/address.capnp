@@ -31,6 +31,7 @@ struct Seller {
   country @2 :Text $Bv.minLength(2) $Bv.maxLength(2) $Bv.pattern("[A-Za-z]{2}") $Bv.example("\"DE\"") $Bv.doc("This country's taxes apply to orders without an address.");
   taxId @3 :Text $Bv.maxLength(50) $Bv.pattern("[^\\x00-\\x1f]*") $Bv.example("\"DE999999999\"");
   timeZone @4 :Text $Bv.maxLength(64) $Bv.doc("IANA time zone for report days and invoice dates; empty for UTC.") $Bv.example("\"Europe/Berlin\"");
+  invoiceRetentionYears @5 :UInt8 = 10 $Bv.max(50) $Bv.doc("For so many calendar years after its own, an invoice keeps the recipient of an erased customer. With 0, erasure removes the recipient.") $Bv.example("10");
 }
 
 # Who has sold to whom, as it was when the order was made.

@@ -28,6 +28,7 @@ struct BillLine {
   sale @6 :Text $Bv.doc("The sale that set the price, if any.");
   claimed @7 :Bool $Bv.doc("The units count against the sale's quota.");
   gramsEach @8 :UInt32 $Bv.doc("Set only if the shipping has fallback rates.");
+  withoutShipping @9 :Bool $Bv.doc("The product needs no shipping.");
 }
 
 struct TaxSum {

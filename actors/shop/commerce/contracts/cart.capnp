@@ -166,6 +166,7 @@ struct CheckoutStarted {
   particulars @5 :Particulars $Bv.optional;
   waits @6 :PaymentWait $Bv.optional $Bv.doc("Set if the payment waits for the customer.");
   screening @7 :Risk.Screening $Bv.optional $Bv.internal;
+  authorizeBy @8 :Int64 $Bv.instant $Bv.doc("The deadline of the checkout, if it is not the default of 15 minutes.");
 }
 struct Quoted { lines @0 :List(Line) $Bv.key("sku"); quotes @1 :List(Quote); at @2 :Int64 $Bv.instant; }
 struct CheckoutCompleted { orderId @0 :Text; at @1 :Int64 $Bv.instant; }

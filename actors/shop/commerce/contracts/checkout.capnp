@@ -31,6 +31,16 @@ struct Purchase {
   shares @6 :List(Share);
   waits @7 :PaymentWait $Bv.optional;
   screening @8 :Risk.Screening $Bv.optional;
+  authorizeBy @9 :Int64 $Bv.instant $Bv.doc("Absent for the default deadline.");
+}
+
+# A payment without an order.
+struct DirectCharge {
+  paymentId @0 :Text $Bv.minLength(1) $Bv.maxLength(100);
+  customer @1 :Text $Bv.minLength(1) $Bv.maxLength(128);
+  amount @2 :Money;
+  means @3 :Means $Bv.optional;
+  authorizeBy @4 :Int64 $Bv.instant;
 }
 
 # An order that its customer wants to be rid of, or of which the merchant gives money back.

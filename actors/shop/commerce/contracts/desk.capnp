@@ -81,7 +81,7 @@ struct Figures {
   key @0 :Text $Bv.doc("The day, SKU, category or channel. When grouped by SKU or category, shipping has the key `(shipping)`.");
   currency @1 :Text;
   orders @2 :Int64 $Bv.doc("Number of orders, when grouped by day or channel.");
-  units @3 :Int64;
+  units @3 :Int64 $Bv.doc("Units sold, and replacements shipped.");
   grossMinor @4 :Int64;
   discountsMinor @5 :Int64;
   shippingMinor @6 :Int64;
@@ -91,6 +91,8 @@ struct Figures {
   netMinor @10 :Int64 $Bv.doc("The amount after refunds, including tax.");
   provisional @11 :Bool $Bv.doc("The figures include a day that is not yet closed.");
   netOfTaxMinor @12 :Int64 $Bv.doc("The amount after refunds, without tax.");
+  returnedUnits @13 :Int64 $Bv.doc("Units cancelled, returned or exchanged, counted on that day.");
+  netUnits @14 :Int64 $Bv.doc("Units minus returned units.");
 }
 
 enum Grouping {
@@ -116,7 +118,7 @@ struct Report {
   lag @5 :UInt64 $Bv.doc("Number of events that the read model has yet to apply.");
 }
 
-struct TaxByRate $Bv.doc("Sales, refunds and tax by country, region and rate for a range of days, in the shop's time zone.") $Bv.rejects([.daysInvalid])
+struct TaxByRate $Bv.doc("Sales, refunds and tax by country, region and rate for a range of days. An order keeps the time zone of its invoice.") $Bv.rejects([.daysInvalid])
     $Bv.route(method = "GET", path = "/api/reports/tax") $Bv.scope("order:fulfil") $Bv.everybodys $Bv.answers("TaxReport") {
   from @0 :Text $Bv.optional $Bv.maxLength(10) $Bv.doc("The first day; defaults to six days before the last.") $Bv.example("\"2026-11-01\"");
   until @1 :Text $Bv.optional $Bv.maxLength(10) $Bv.doc("The last day; defaults to today.") $Bv.example("\"2026-11-30\"");
@@ -162,7 +164,7 @@ struct CsvFile $Bv.file $Bv.mediaTypes(["text/csv"]) {
   content @1 :Data;
 }
 
-struct CheckTaxSettings $Bv.doc("Finds tax classes without a rate, and rates with an unknown region.")
+struct CheckTaxSettings $Bv.doc("Finds tax classes that are taxed at the standard rate somewhere, and rates with an unknown region.")
     $Bv.route(method = "GET", path = "/api/reports/tax-warnings") $Bv.scope("shop:write") $Bv.answers("TaxWarnings") {}
 
 struct TaxWarnings {
@@ -187,7 +189,7 @@ struct Shortage {
   sku @0 :Text $Bv.refers("inventory");
   name @1 :Text;
   available @2 :Int64;
-  sold @3 :Int64 $Bv.doc("Units sold in the period examined.");
+  sold @3 :Int64 $Bv.doc("Units sold in the period examined, minus returned ones.");
   hoursLeft @4 :Int64;
 }
 

@@ -98,6 +98,11 @@ struct Adjust {
       $Bv.doc("Switches tracking on or off. An untracked SKU never sells out.");
 }
 
+struct SetAvailable {
+  quantity @0 :UInt32 $Bv.max(1000000);
+  reason @1 :Text $Bv.minLength(1) $Bv.maxLength(200);
+}
+
 struct Reserve {
   reservationId @0 :Text $Bv.minLength(1) $Bv.maxLength(128) $Bv.pattern("[A-Za-z0-9._:~-]+") $Bv.example("\"order-1\"");
   quantity @1 :UInt32 $Bv.min(1) $Bv.max(1000) $Bv.example("2");
@@ -172,6 +177,9 @@ struct Command {
     reduceClaim @11 :ShelfClaim $Bv.internal
         $Bv.doc("Lowers an order's claim on the shelves to this quantity. No effect unless the claim is larger.")
         $Bv.rejects([.reservationConflict]);
+    setAvailable @12 :SetAvailable $Bv.internal
+        $Bv.doc("Sets the available units from a stock import. Reservations stay as they are.")
+        $Bv.rejects([.skuUnknown, .stockAboveMaximum]);
   }
 }
 

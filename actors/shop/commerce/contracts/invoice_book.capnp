@@ -19,6 +19,7 @@ struct Document {
   orderId @1 :Text $Bv.refers("order");
   refundId @2 :Text $Bv.doc("Set for a credit note; empty for an invoice.");
   issuedAt @3 :Int64 $Bv.instant;
+  wording @4 :UInt8 $Bv.internal;  # the revision of the printed texts, so that a new one changes no issued document
 }
 
 struct State $Bv.doc("The counters for invoice and credit note numbers.") $Bv.scope("invoice:read")

@@ -34,11 +34,7 @@ enum Status {
   refunded @7;
 }
 
-enum Request {
-  none @0;
-  cancellation @1;
-  refund @2;
-}
+enum Request { none @0; cancellation @1; refund @2; }
 
 struct Units {
   sku @0 :Text $Bv.minLength(1) $Bv.maxLength(64) $Bv.pattern("[A-Za-z0-9._-]+") $Bv.example("\"MUG-1\"");
@@ -58,8 +54,17 @@ struct Refund {
   id @0 :Text;
   amount @1 :Money;
   at @2 :Int64 $Bv.instant;
-  parts @3 :List(RefundPart) $Bv.doc("Present if the order has a bill.");
+  parts @3 :List(RefundPart) $Bv.doc("Absent in old refunds of orders without a bill.");
 }
+
+struct Swap $Bv.doc("A part of an exchange. Its replacements stand for its ordered units, and are returned together.") {
+  ordered @0 :List(Units) $Bv.key("sku");
+  replacements @1 :List(Units) $Bv.key("sku");
+  count @2 :UInt32 $Bv.doc("The number of such sets.");
+}
+
+# Sets of the swap at `index` of an exchange, which came back.
+struct ReturnedSwap { returnId @0 :Text; index @1 :UInt32; sets @2 :Swap; }
 
 # What the merchant has accepted and the payment has not given back yet.
 struct Grant {
@@ -71,6 +76,8 @@ struct Grant {
   shipping @5 :Bool $Bv.doc("The refund includes the shipping charge.");
   withheldMinor @6 :Int64 $Bv.doc("The price paid for the goods minus their refund. Negative if an earlier deduction is paid back.");
   shortfallMinor @7 :Int64 $Bv.doc("The order's shortfall after this refund.");
+  replacements @8 :List(ReturnedSwap) $Bv.doc("The refunded replacements from exchanges.");
+  reduced @9 :List(Units) $Bv.key("sku") $Bv.doc("The units whose price is reduced. The customer keeps them.");
 }
 
 struct Parcel {
@@ -100,7 +107,13 @@ struct Comeback $Bv.doc("Goods that a customer returns.") {
   reason @4 :Text $Bv.personal;
   answer @5 :Text $Bv.personal $Bv.doc("Why it was declined.");
   askedAt @6 :Int64 $Bv.instant;
+  swaps @7 :List(Swap) $Bv.doc("Set once the replacements are taken from stock.");
 }
+
+# A personal text of an invoice, encrypted with a key that outlives the customer's.
+struct RetainedText { original @0 :Text $Bv.internal; text @1 :Text $Bv.personal $Bv.internal; }
+
+enum UnitsAfterRefund { inferred @0; kept @1; givenUp @2; }
 
 struct State $Bv.doc("The current state of the order.")
     $Bv.route(method = "GET", path = "/api/orders/{id}") $Bv.scope("order:read")
@@ -132,6 +145,8 @@ struct State $Bv.doc("The current state of the order.")
   invoiced @23 :Bool;
   withheldMinor @24 :Int64 $Bv.doc("Deducted from refunds so far, because the kept goods no longer earn a discount or free shipping.");
   shortfallMinor @25 :Int64 $Bv.doc("The part of that deduction that no refund has covered: the kept goods would cost this much more alone.");
+  returnedReplacements @26 :List(ReturnedSwap) $Bv.doc("Replacements from exchanges that were refunded or exchanged again.");
+  retainedTexts @27 :List(RetainedText) $Bv.internal;
 }
 
 struct Place {
@@ -155,11 +170,12 @@ struct RequestRefund { reason @0 :Text $Bv.personal $Bv.maxLength(200) $Bv.optio
 struct Expire {}
 struct AcceptRefund {
   lines @0 :List(Units) $Bv.key("sku") $Bv.maxLength(100) $Bv.optional $Bv.doc("Goods to refund, at the price paid less any discount that the kept goods no longer earn.");
-  amount @1 :Money $Bv.optional $Bv.doc("With lines, overrides their price. Without lines, refunds an amount that is not tied to specific goods.") $Bv.example("{\"minor\": 500, \"currency\": \"USD\"}");
+  amount @1 :Money $Bv.optional $Bv.doc("With lines, the amount for those units; see `units`. Without lines, reduces the prices of all goods in proportion.") $Bv.example("{\"minor\": 500, \"currency\": \"USD\"}");
   everything @2 :Bool $Bv.doc("Refunds the remaining amount. One of lines, shipping, amount and everything is required.");
   restock @3 :Bool $Bv.doc("The goods were returned and can be sold again. Unshipped goods are restocked automatically.");
   reason @4 :Text $Bv.personal $Bv.maxLength(200) $Bv.optional $Bv.example("\"arrived broken\"");
   shipping @5 :Bool $Bv.doc("Refunds the shipping charge, alone or with lines. With amount, attributes the amount to it.");
+  units @6 :UnitsAfterRefund $Bv.doc("With lines and amount: `kept` reduces their price, and `givenUp` removes them from the order. By default they are kept if the amount is less than a return would refund and they are not restocked.");
 }
 struct DeclineRefund { reason @0 :Text $Bv.personal $Bv.minLength(1) $Bv.maxLength(200) $Bv.example("\"worn for a month\""); }
 struct TakeBack { lines @0 :List(Units) $Bv.key("sku") $Bv.minLength(1) $Bv.maxLength(100); }
@@ -198,6 +214,7 @@ struct DeclineReturn {
   reason @1 :Text $Bv.personal $Bv.minLength(1) $Bv.maxLength(200) $Bv.example("\"worn\"");
 }
 struct SettleExchange { returnId @0 :Text $Bv.minLength(1) $Bv.maxLength(128); available @1 :Bool; }
+struct RetainTexts { texts @0 :List(RetainedText) $Bv.maxLength(20); }
 struct NoteDispute { disputeId @0 :Text $Bv.minLength(1) $Bv.maxLength(255); open @1 :Bool; }
 
 const orderExists :Bv.Rejection = (code = "order_exists", why = "Another order already has this ID.");
@@ -223,7 +240,7 @@ const tooManyParts :Bv.Rejection = (code = "too_many_parts", why = "The order ha
 const returnUnknown :Bv.Rejection = (code = "return_unknown", why = "The order has no such return.");
 const returnConflict :Bv.Rejection = (code = "return_conflict", why = "Another return has this ID, or the return's status does not allow this command.");
 const returnTooLate :Bv.Rejection = (code = "return_too_late", why = "The return period has ended.");
-const exchangeUnequal :Bv.Rejection = (code = "exchange_unequal", why = "The replacement goods are not for sale, have a different price, or would not have earned the same discount.");
+const exchangeUnequal :Bv.Rejection = (code = "exchange_unequal", why = "The replacement goods are not for sale, have a different price or tax rate, or would not have earned the same discount.");
 
 struct Command {
   union {
@@ -301,6 +318,7 @@ struct Command {
     settleExchange @20 :SettleExchange $Bv.internal $Bv.doc("Records whether the replacement goods were taken from stock. No effect unless the exchange is pending.");
     noteDispute @21 :NoteDispute $Bv.internal $Bv.doc("Records that a payment dispute was opened or closed.") $Bv.rejects([.orderUnknown]);
     announceRefund @22 :AnnounceRefund $Bv.internal $Bv.doc("Notifies the customer that the provider has paid a refund.");
+    retainTexts @23 :RetainTexts $Bv.internal $Bv.doc("Keeps the recipient of the invoice before the customer is erased. Idempotent.");
   }
 }
 
@@ -333,6 +351,7 @@ struct ReturnChanged { changed @0 :Comeback $Bv.doc("The updated return."); at @
 struct ExchangeBegun { orderId @0 :Text; changed @1 :Comeback; at @2 :Int64 $Bv.instant; }
 struct SettledWithoutMoney { grant @0 :Grant; at @1 :Int64 $Bv.instant; }
 struct DisputeNoted { disputeId @0 :Text; open @1 :Bool; at @2 :Int64 $Bv.instant; }
+struct TextsRetained { texts @0 :List(RetainedText) $Bv.internal; }
 struct InvoiceDue { refundId @0 :Text $Bv.doc("Set for a credit note; empty for an invoice."); at @1 :Int64 $Bv.instant; }
 
 enum Topic {
@@ -374,5 +393,6 @@ struct Event {
     disputeNoted @18 :DisputeNoted;
     invoiceDue @19 :InvoiceDue;
     customerDue @20 :CustomerDue $Bv.doc("The customer is due a notification. Emitted only if the checkout specified an e-mail address or a language.");
+    textsRetained @21 :TextsRetained $Bv.doc("The customer is being erased, and the invoice keeps its recipient.");
   }
 }

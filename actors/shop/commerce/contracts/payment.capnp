@@ -1,4 +1,4 @@
-# One order's payment. Sagas drive it and tell it what the processor answered.
+# The payment of an order, or a charge without one. Sagas drive it and tell it what the processor answered.
 #
 #   REQUESTED ──authorize──▶ AUTHORIZED ──capture──▶ CAPTURED ──refund, all──▶ REFUNDED
 #     │  │ decline,             │ voidAuthorization,   │  ▲ refund, part
@@ -65,6 +65,12 @@ struct Refund {
   checkedAt @7 :Int64 $Bv.instant $Bv.doc("When the status last changed or was checked; absent until then.");
 }
 
+# Money that the ledger has sent back to the customer's wallet.
+struct Repayment {
+  transferId @0 :Text $Bv.minLength(1) $Bv.maxLength(128);
+  minor @1 :Int64 $Bv.min(1);
+}
+
 struct Dispute {
   id @0 :Text $Bv.entityId $Bv.maxLength(100);
   blocksRefunds @1 :Bool $Bv.doc("A chargeback is open.");
@@ -77,7 +83,7 @@ struct State $Bv.doc("The current state of the payment.")
     $Bv.grants(role = "customer", scopes = ["payment:read"])
     $Bv.grants(role = "staff", scopes = ["payment:read:any", "payment:refund:any"]) {
   id @0 :Text;
-  orderId @1 :Text $Bv.refers("order");
+  orderId @1 :Text $Bv.refers("order") $Bv.doc("Empty for a charge.");
   customer @2 :Text $Bv.owner;
   amount @3 :Money $Bv.optional;
   status @4 :Status;
@@ -95,6 +101,8 @@ struct State $Bv.doc("The current state of the payment.")
   payBy @16 :Int64 $Bv.instant $Bv.doc("Until when the customer can pay on the page or by bank transfer.");
   transfer @17 :Transfer $Bv.optional;
   disputes @18 :List(Dispute) $Bv.key("id") $Bv.maxLength(100);
+  reference @19 :Text $Bv.doc("What a charge without an order is for.");
+  repayments @20 :List(Repayment) $Bv.internal;
 }
 
 struct Request {
@@ -102,6 +110,11 @@ struct Request {
   customer @1 :Text $Bv.minLength(1) $Bv.maxLength(128);
   amount @2 :Money;
   means @3 :Means $Bv.optional;
+}
+struct Charge {
+  amount @0 :Money $Bv.example("{\"minor\": 2500, \"currency\": \"USD\"}");
+  payWith @1 :Means $Bv.optional $Bv.doc("A card token or the caller's wallet.");
+  reference @2 :Text $Bv.optional $Bv.maxLength(100) $Bv.pattern("[^\\x00-\\x1f]*") $Bv.example("\"contract 2027-17\"") $Bv.doc("What the charge is for. It is not encrypted, so keep personal data out of it.");
 }
 struct Authorize { authorizationCode @0 :Text $Bv.minLength(1) $Bv.maxLength(100); }
 struct Decline { reason @0 :Text $Bv.minLength(1) $Bv.maxLength(200); }
@@ -164,6 +177,11 @@ struct RequestAndClose {
 const notATransfer :Bv.Rejection = (code = "not_a_transfer", why = "The payment is not a bank transfer.");
 const transferYours :Bv.Rejection = (code = "transfer_yours", why = "Nobody can record the bank transfers of their own order.");
 const transferAmountDiffers :Bv.Rejection = (code = "transfer_amount_differs", why = "The amount is not the one that is due.");
+const paymentMethodUnavailable :Bv.Rejection = (code = "payment_method_unavailable", why = "The payment method cannot be used for this payment.");
+const idReserved :Bv.Rejection = (code = "id_reserved", why = "The ID of a charge begins with `charge@`.");
+const orderBelowMinimum :Bv.Rejection = (code = "order_below_minimum", why = "The amount is below the shop's minimum.");
+const orderAboveMaximum :Bv.Rejection = (code = "order_above_maximum", why = "The amount exceeds the shop's maximum.");
+const currencyUnknown :Bv.Rejection = (code = "currency_unknown", why = "There is no such currency.");
 const paymentExists :Bv.Rejection = (code = "payment_exists", why = "A payment with this ID belongs to another order.");
 const paymentTransition :Bv.Rejection = (code = "payment_transition", why = "The payment's status does not allow this command.");
 const amountNotPositive :Bv.Rejection = (code = "amount_not_positive", why = "The amount must be positive.");
@@ -253,6 +271,11 @@ struct Command {
     requestAndClose @22 :RequestAndClose $Bv.internal
         $Bv.doc("Combines request with declineWithCause or voidAuthorization. No effect if the request is rejected.")
         $Bv.rejects([.paymentTransition]);
+    charge @23 :Charge $Bv.scope("order:write")
+        $Bv.doc("Charges the caller an amount without an order. A retry with the same Idempotency-Key charges nothing more.")
+        $Bv.rejects([.paymentExists, .idReserved, .paymentMethodUnavailable, .amountNotPositive, .currencyUnknown, .orderBelowMinimum, .orderAboveMaximum])
+        $Bv.route(method = "POST", path = "/api/payments/charge", entity = generated, prefix = "charge@", success = 202, location = "/api/payments/{id}", saga = "commerce.charge-{id}");
+    recordRepayment @24 :Repayment $Bv.internal $Bv.doc("Records that the ledger sent money back to the wallet, which pays pending refunds. Idempotent.");
   }
 }
 
@@ -299,6 +322,8 @@ struct DisputeRecorded {
   correctionMinor @1 :Int64 $Bv.doc("What the provider has returned for the payment, minus the sum of its refunds.");
   at @2 :Int64 $Bv.instant;
 }
+struct ChargeStarted { reference @0 :Text; authorizeBy @1 :Int64 $Bv.instant; at @2 :Int64 $Bv.instant; }
+struct RepaymentRecorded { repayment @0 :Repayment; at @1 :Int64 $Bv.instant; }
 struct TimedOut { at @0 :Int64 $Bv.instant; }
 
 struct Event {
@@ -316,5 +341,7 @@ struct Event {
     transferRepaid @10 :TransferRepaid;
     refundUpdated @11 :RefundUpdated $Bv.doc("A refund changed its status, or a pending one is checked again.");
     disputeRecorded @12 :DisputeRecorded;
+    chargeStarted @13 :ChargeStarted $Bv.doc("Starts the saga of a payment without an order.");
+    repaymentRecorded @14 :RepaymentRecorded;
   }
 }

@@ -23,6 +23,9 @@ struct PaymentRow {
   repaidMinor @10 :Int64 $Bv.doc("What staff have transferred back to the customer.");
   toRepayMinor @11 :Int64 $Bv.doc("What staff have yet to transfer back.");
   failedRefunds @12 :UInt32 $Bv.doc("Number of refunds that failed and are still owed.");
+  waitingRefunds @13 :UInt32 $Bv.doc("Number of refunds that are owed or pending.");
+  providerReference @14 :Text $Bv.doc("The provider's ID for the payment, or the reference of the bank transfer.");
+  reference @15 :Text $Bv.doc("What a charge without an order is for.");
 }
 
 struct MyPayments $Bv.doc("The caller's payments, newest first.")

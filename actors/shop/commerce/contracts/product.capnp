@@ -37,6 +37,10 @@ struct Weight {
   grams @0 :UInt32 $Bv.max(10000000) $Bv.example("800");
 }
 
+struct Shipping {
+  required @0 :Bool = true $Bv.doc("False for a download or a service. An order of only such products needs no address and pays no shipping.");
+}
+
 struct Publication {
   draft @0 :Bool $Bv.withheld("catalogue:read") $Bv.doc("A draft is neither shown nor sold.");
   from @1 :Int64 $Bv.instant $Bv.withheld("catalogue:read") $Bv.doc("The product is neither shown nor sold before this time.");
@@ -57,6 +61,7 @@ struct Details $Bv.doc("Optional product details. A command changes only the giv
   publication @8 :Publication $Bv.optional $Bv.doc("If absent, the product is published.");
   compareAtPrice @9 :Money $Bv.optional $Bv.example("{\"minor\": 1500, \"currency\": \"USD\"}")
       $Bv.doc("A previous price in the main price's currency, shown while it is higher. An amount of 0 removes it.");
+  shipping @10 :Shipping $Bv.optional $Bv.doc("If absent, the product is shipped.");
 }
 
 struct State $Bv.doc("The current state of the product.")

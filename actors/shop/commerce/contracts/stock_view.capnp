@@ -33,6 +33,7 @@ struct StockRow {
   prices @16 :List(Money) $Bv.doc("Prices in additional currencies.");
   names @17 :List(TranslatedName);
   untracked @18 :Bool $Bv.doc("The SKU never sells out.");
+  withoutShipping @19 :Bool $Bv.doc("The product needs no shipping.");
 }
 
 struct ListStock $Bv.doc("Stock of all SKUs, sorted by SKU.")

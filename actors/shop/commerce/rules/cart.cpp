@@ -91,7 +91,7 @@ decision on(const state& now, const add_item& wish, const runtime::context& abou
   BV_TRY(check_asked(wish.quantity, rules));
   BV_TRY(require_open(now));
   const auto* held = now.lines.find(wish.sku);
-  if (const auto most = rules.order_lines_max; !held && now.lines.size() >= most)
+  if (const auto most = cart_lines_limit(rules); !held && now.lines.size() >= most)
     return rejected("cart_full", "a cart holds at most " + std::to_string(most) + " lines");
   BV_ASSIGN(auto made, line_of(now, wish.sku, (held ? held->quantity : 0) + wish.quantity, rules, wish.currency,
                                wish.language, about));

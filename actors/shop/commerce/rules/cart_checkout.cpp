@@ -12,6 +12,7 @@
 #include "actors/shop/commerce/rules/pricing/taxes.hpp"
 #include "actors/shop/commerce/rules/shop_rules.hpp"
 #include "actors/shop/commerce/views/offers.hpp"
+#include "actors/shop/commerce/views/stock_view.hpp"
 
 namespace bv::commerce::cart {
 namespace {
@@ -43,13 +44,18 @@ result<parties> parties_of(const checkout& wish, const shop::terms* terms) {
   if (terms) all.seller = terms->seller;
   if (wish.ship_to) {
     BV_ASSIGN(all.ship_to, checked(*wish.ship_to, "checkout.shipTo"));
-  } else if (terms && !terms->shipping.empty()) {
-    return malformed("address_missing", "a shipping address is required", "checkout.shipTo");
   }
   if (wish.bill_to) {
     BV_ASSIGN(all.bill_to, checked(*wish.bill_to, "checkout.billTo"));
   }
   return all;
+}
+
+bool has_goods_to_ship(const lines& held, const runtime::context& ctx) {
+  return std::ranges::any_of(held, [&](const line& item) {
+    const auto row = find_stock(ctx, item.sku);
+    return !row || !row->without_shipping;
+  });
 }
 
 /// An address or destination as events store it. Prices need the postal code, so it arrives both plain and encrypted.
@@ -162,6 +168,8 @@ result<checkout_started> checkout_of(const state& now, const checkout& wish, con
   const auto terms = find_terms(about.known, about.self.tenant());
   particulars all{.means = wish.pay_with, .channel = wish.channel.value_or("")};
   BV_ASSIGN(all.parties, parties_of(wish, terms.get()));
+  if (!wish.ship_to && terms && !terms->shipping.empty() && has_goods_to_ship(now.lines, about))
+    return malformed("address_missing", "a shipping address is required", "checkout.shipTo");
   const auto& place = all.parties.ship_to ? all.parties.ship_to : all.parties.bill_to;
   const auto to = place ? std::optional(destination_of(*place)) : std::nullopt;
   if (terms && to) BV_TRY(require_tax_region(*terms, *to, all.parties.ship_to ? "checkout.shipTo" : "checkout.billTo"));
@@ -175,9 +183,12 @@ result<checkout_started> checkout_of(const state& now, const checkout& wish, con
   if (wish.expected_total) BV_TRY(require_same_total(*wish.expected_total, all.bill));
   all.parties.ship_to = with_sealed_postal_code(std::move(all.parties.ship_to), wish.sealed_ship_to_postal_code);
   all.parties.bill_to = with_sealed_postal_code(std::move(all.parties.bill_to), wish.sealed_bill_to_postal_code);
-  checkout_started made{wish.order_id, std::string(about.self.id()), now.lines, all.bill.total, about.now, {}};
+  checkout_started made{
+      wish.order_id, std::string(about.self.id()), now.lines, all.bill.total, about.now, {}, {}, {}, {}};
   BV_ASSIGN(made.waits, wait_for_method(wish.pay_with, about));
   if (made.total.minor == 0) made.waits.reset();
+  if (const auto seconds = rules_of(about).checkout_seconds; seconds != shop_rules{}.checkout_seconds)
+    made.authorize_by = about.now + std::chrono::seconds{seconds};
   if (!says_nothing(all)) made.particulars = std::move(all);
   return made;
 }

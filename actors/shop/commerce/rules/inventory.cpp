@@ -28,12 +28,6 @@ result<void> require_known(const state& now) {
   return runtime::for_now(unknown("sku_unknown", "no inventory exists for this SKU"));
 }
 
-result<void> check_room(const state& now, std::int64_t more) {
-  if (now.available + now.reserved + more <= stock_max) return {};
-  return runtime::for_now(
-      rejected("stock_above_maximum", "the stock of a SKU is at most " + std::to_string(stock_max) + " units"));
-}
-
 /// Adds the alert if `available` is where the units left first fall to the reorder point.
 std::vector<event> with_alert(std::vector<event> events, const state& now, const std::string& sku,
                               std::int64_t available, const shop_rules& rules, timestamp at) {
@@ -88,6 +82,10 @@ decision on(const state& now, const adjust& wish, const runtime::context& about)
   std::vector<event> events{adjusted{wish.delta, wish.reason, about.now, switches ? wish.tracking : std::nullopt}};
   if (now.untracked != switches) return events;  // it is untracked afterwards
   return with_alert(std::move(events), now, now.sku, available, rules_of(about), about.now);
+}
+
+decision on(const state& now, const set_available& cmd, const runtime::context& ctx) {
+  return on(now, adjust{std::int64_t{cmd.quantity} - now.available, cmd.reason}, ctx);
 }
 
 /// Completes an adjustment that changes a count or a claim. `shelves` is how many sensors the SKU has afterwards.

@@ -1,7 +1,10 @@
 #pragma once
 
+#include <bitvelocity/aggregate.hpp>
 #include <cstddef>
 #include <cstdint>
+
+#include "actors/shop/commerce/contracts/inventory.hpp"
 
 namespace bv::commerce {
 
@@ -15,3 +18,13 @@ inline constexpr std::size_t expiries_per_wake_up_max = 500;
 inline constexpr std::int64_t stock_max = 1'000'000'000;
 
 }  // namespace bv::commerce
+
+namespace bv::commerce::inventory {
+
+inline result<void> check_room(const state& now, std::int64_t more) {
+  if (now.available + now.reserved + more <= stock_max) return {};
+  return runtime::for_now(
+      rejected("stock_above_maximum", "the stock of a SKU is at most " + std::to_string(stock_max) + " units"));
+}
+
+}  // namespace bv::commerce::inventory

@@ -37,13 +37,14 @@ std::string number_text(char kind, const std::string& series, std::uint64_t numb
 decision on(const state& now, const issue& wish, const runtime::context& about) {
   issued made{wish.shard, wish.shard < now.delivered_until.size() ? now.delivered_until[wish.shard] : 0, {}};
   const auto series = series_of(about);
+  const std::uint8_t wording = runtime::cluster_is_below(about.known, runtime::level_after_0_3) ? 0 : 1;
   auto invoices = now.invoices, credit_notes = now.credit_notes;
   for (const auto& one : wish.entries) {
     if (one.offset <= made.until) continue;
     made.until = one.offset;
     made.documents.push_back(
         {one.refund_id.empty() ? number_text('I', series, ++invoices) : number_text('C', series, ++credit_notes),
-         one.order_id, one.refund_id, about.now});
+         one.order_id, one.refund_id, about.now, wording});
   }
   std::vector<event> events;
   if (!made.documents.empty()) events.emplace_back(std::move(made));

@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <bitvelocity/mutation.hpp>
+#include <bitvelocity/toolkit/rules.hpp>
 #include <chrono>
 
 #include "actors/shop/commerce/commerce.hpp"
@@ -102,7 +103,7 @@ decision on(const state& now, const request_refund& wish, const runtime::context
   std::vector<event> events{refund_requested{reason, std::string(about.principal), about.now}};
   // Nothing has left: there is nothing to judge.
   if (is_unsent(now)) {
-    BV_ASSIGN(auto granted, grant_of(now, accept_refund{.everything = true}, fresh_id(refund_prefix, about)));
+    BV_ASSIGN(auto granted, grant_of(now, accept_refund{.everything = true}, fresh_id(refund_prefix, about), about));
     if (now.total.minor == 0) {
       unfolding next{now};
       next.happened(events.front());
@@ -118,7 +119,7 @@ decision on(const state& now, const accept_refund& wish, const runtime::context&
   BV_TRY(require_merchant(now, about.principal));
   if (now.granted || now.request == request::cancellation) BV_TRY(require_no_request(now));
   BV_TRY(require_no_dispute(now));
-  BV_ASSIGN(auto granted, grant_of(now, wish, fresh_id(refund_prefix, about)));
+  BV_ASSIGN(auto granted, grant_of(now, wish, fresh_id(refund_prefix, about), about));
   return give({now}, std::move(granted), wish.reason.value_or(""), about);
 }
 
@@ -135,7 +136,7 @@ decision on(const state& now, const record_refund& made, const runtime::context&
   if (now.refunds.find(made.refund_id)) return std::vector<event>{};
   if (made.amount.minor < 0) return record_won_dispute(now, made, about);
   auto back = now.granted && now.granted->refund_id == made.refund_id ? back_with(now, *now.granted) : unit_list{};
-  auto parts = now.particulars ? refund_parts(now, made.refund_id, made.amount.minor) : std::vector<refund_part>{};
+  auto parts = refund_parts(now, made.refund_id, made.amount.minor);
   unfolding next{now};
   next.happened(
       refund_recorded{made.refund_id, made.amount, made.reason, about.now, made.left, std::move(parts), made.unpaid});
@@ -165,6 +166,12 @@ decision on(const state& now, const note_dispute& told, const runtime::context& 
   BV_TRY(require_placed(now));
   if ((std::ranges::count(now.disputes, told.dispute_id) > 0) == told.open) return std::vector<event>{};
   return std::vector<event>{dispute_noted{told.dispute_id, told.open, about.now}};
+}
+
+decision on(const state& now, const retain_texts& cmd, const runtime::context& ctx) {
+  if (!now.retained_texts.empty()) return std::vector<event>{};
+  BV_TRY(common::require_feature_level(ctx, runtime::level_after_0_3));
+  return std::vector<event>{texts_retained{cmd.texts}};
 }
 
 /// A confirmed order does not expire: its money may be taken at any moment, and its checkout ends it either way.

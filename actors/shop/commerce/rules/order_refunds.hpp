@@ -1,5 +1,6 @@
 #pragma once
 
+#include <bitvelocity/aggregate.hpp>
 #include <bitvelocity/toolkit/basics.hpp>
 #include <bitvelocity/toolkit/encoding.hpp>
 #include <string>
@@ -52,9 +53,14 @@ bool is_unsent(const state& now);
 /// What is paid for and still to leave.
 unit_list in_the_house(const state& now);
 
-/// What was paid for units that are not refunded yet, with their share of discounts and taxes. Refunded one by one,
-/// those of a line come to its total.
+/// The ordered units and shipped replacements that have not been returned to stock.
+unit_list not_restocked(const state& now);
+
+/// What is still paid for kept units, with their share of discounts and taxes. An amount that was refunded on their
+/// line reduces all its kept units equally. Refunded one by one, the units of a line come to what remains of its total.
 std::int64_t paid_for(const state& now, const units& some);
+/// The units of the order's lines that the customer no longer has after this refund.
+unit_list given_up_by(const grant& granted);
 /// The units that the customer has or will get. Exchanged units stand for their replacements.
 unit_list kept_units(const state& now);
 /// The share of a line's total that falls on its units in `kept`.
@@ -67,9 +73,9 @@ struct surcharge {
 };
 surcharge surcharge_for(const state& now, const unit_list& kept);
 
-/// The refund for `lines`, and for the shipping if it is named: what was paid, less the surcharge for the units that
-/// remain, as far as money is left. It may be 0.
-grant grant_for(const state& now, const unit_list& lines, std::string refund_id, bool with_shipping = false);
+/// Completes the refund of the units and the shipping that `named` has: what was paid, less the surcharge for the units
+/// that remain, as far as money is left. It may be 0.
+grant grant_for(const state& now, grant named);
 
 /// The part of the surcharge for the remaining units that neither this refund nor an earlier one has deducted.
 std::int64_t shortfall_after(const state& now, const grant& granted);
@@ -78,7 +84,7 @@ std::int64_t shortfall_after(const state& now, const grant& granted);
 bool is_fully_refunded(const state& now);
 
 /// What the merchant's words come to. Errors: `refund_unclear`, `units_unknown`, `amount_not_positive`,
-/// `refund_above_total`, `currency_mixed`.
-result<grant> grant_of(const state& now, const accept_refund& wish, std::string refund_id);
+/// `refund_above_total`, `currency_mixed`, `cluster_upgrading`.
+result<grant> grant_of(const state& now, const accept_refund& wish, std::string refund_id, const runtime::context& ctx);
 
 }  // namespace bv::commerce::order

@@ -9,6 +9,7 @@
 
 #include "actors/shop/commerce/commerce.hpp"
 #include "actors/shop/commerce/contracts/payment.hpp"
+#include "actors/shop/commerce/rules/payments/charges.hpp"
 #include "actors/shop/commerce/rules/payments/payment_methods.hpp"
 #include "actors/shop/commerce/rules/payments/payment_waits.hpp"
 #include "actors/shop/commerce/rules/refunds/refunds.hpp"
@@ -180,6 +181,7 @@ void apply(state& now, const voided& fact) {
   now.reason = fact.reason;
   move_to(now, status::voided, fact.at);
 }
+void apply(state& now, const charge_started& fact) { now.reference = fact.reference; }
 void apply(state& now, const timed_out& fact) { move_to(now, status::timed_out, fact.at); }
 
 }  // namespace

@@ -138,6 +138,7 @@ result<std::optional<details>> changed(const std::optional<details>& had, const 
     change(all.pictures, given->pictures);
     change(all.tax_class, given->tax_class);
     change(all.weight, given->weight);
+    change(all.shipping, given->shipping);
     change(all.publication, given->publication);
   }
   std::optional<details> then;

@@ -19,7 +19,8 @@ using common::malformed;
 constexpr std::int64_t price_to_order = 100;
 
 constexpr std::int64_t no_maximum = std::numeric_limits<std::int64_t>::max();
-constexpr std::int64_t minutes_max = 30 * 24 * 60;
+constexpr std::int64_t minutes_max = 30 * 24 * 60, checkout_seconds_max = 24 * 60 * 60;
+constexpr std::uint32_t lines_room = 100;
 
 order_worth default_worth(const std::string& currency) {
   return {10'00, common::ten_thousand_dollars_in(currency).value_or(no_maximum)};
@@ -35,7 +36,9 @@ result<void> check_range(const char* name, std::int64_t chosen, std::int64_t lea
 
 /// What the contracts of carts and orders have room for.
 result<void> check(const shop_rules& chosen) {
-  BV_TRY(check_range("order_lines_max", chosen.order_lines_max, 1, 100));
+  BV_TRY(check_range("order_lines_max", chosen.order_lines_max, 1, lines_room));
+  BV_TRY(check_range("cart_lines_max", chosen.cart_lines_max, 0, lines_room));
+  BV_TRY(check_range("checkout_seconds", chosen.checkout_seconds, 1, checkout_seconds_max));
   BV_TRY(check_range("item_quantity_max", chosen.item_quantity_max, 1, 1'000));
   BV_TRY(check_range("reservation_minutes", chosen.reservation_minutes, 1, minutes_max));
   BV_TRY(check_range("payment_minutes", chosen.payment_minutes, 1, minutes_max));
@@ -46,6 +49,12 @@ result<void> check(const shop_rules& chosen) {
 
 shop_rules rules_of(const runtime::context& about) {
   return about.find<shop_rules>(runtime::settings_name, rules_row).value_or(shop_rules{});
+}
+
+std::uint32_t cart_lines_limit(const shop_rules& rules) {
+  if (rules.cart_lines_max > 0) return rules.cart_lines_max;
+  // Until carts had a key of their own, operators limited them with that of orders.
+  return rules.order_lines_max == shop_rules{}.order_lines_max ? lines_room : rules.order_lines_max;
 }
 
 order_worth worth_of(const runtime::context& about, const std::string& currency) {
@@ -92,7 +101,9 @@ config::table shop_table() {
   return config::table_of<shop_choices>("shop")
       .key("order_minimum", common::amounts(), &shop_choices::order_minimum)
       .key("order_maximum", common::amounts(), &shop_choices::order_maximum)
-      .key("order_lines_max", config::integer(1, 100), rule(&shop_rules::order_lines_max))
+      .key("order_lines_max", config::integer(1, lines_room), rule(&shop_rules::order_lines_max))
+      .key("cart_lines_max", config::integer(0, lines_room), rule(&shop_rules::cart_lines_max))
+      .key("checkout_seconds", config::integer(1, checkout_seconds_max), rule(&shop_rules::checkout_seconds))
       .key("item_quantity_max", config::integer(1, 1000), rule(&shop_rules::item_quantity_max))
       .key("reorder_point", config::integer(0, 1'000'000'000), rule(&shop_rules::reorder_point))
       .key("reservation_minutes", config::integer(1, minutes_max), rule(&shop_rules::reservation_minutes))

@@ -17,6 +17,9 @@ using settings::shop_rules;
 /// What an operator has chosen for the shop; the contract's defaults where he has not.
 shop_rules rules_of(const runtime::context& about);
 
+/// How many lines a cart may have. Its checkout may allow fewer.
+std::uint32_t cart_lines_limit(const shop_rules& rules);
+
 /// What an order in `currency` may be worth: as chosen, else from 1,000 minor units (10.00 USD, 1000 JPY) to
 /// about 10,000 US dollars. Small currencies have no upper end.
 order_worth worth_of(const runtime::context& about, const std::string& currency);

@@ -62,8 +62,12 @@ call return_share(const purchase& of, const share& taken) {
 }
 
 charge charge_for(const purchase& of) {
-  return {payment_of(of.order_id), of.order_id, of.customer, means_in(of.particulars),
-          of.waits ? of.waits->pay_by : timestamp{}};
+  return {payment_of(of.order_id),
+          of.order_id,
+          of.customer,
+          means_in(of.particulars),
+          of.waits ? of.waits->pay_by : timestamp{},
+          risk::is_held(of.screening) ? timestamp{} : of.authorize_by};
 }
 
 call reopen_cart(const purchase& of) {
@@ -98,13 +102,14 @@ call complete_cart(const purchase& of) { return to<cart::contract>(of.customer, 
 
 // --- Version 2 ---
 
-/// A checkout whose customer is not involved waits this long for a busy provider.
+/// A checkout whose customer is not involved waits this long for a busy provider, unless the config says otherwise.
 constexpr duration authorized_within = 15min;
 /// A checkout that has no authorization by then makes its payment visible as `requested`.
 constexpr duration payment_visible_within = 1s;
 
 std::optional<timestamp> end_of_wait(const purchase& of) {
-  const auto paid_by = of.waits ? std::optional(of.waits->pay_by + processor::page_grace) : std::nullopt;
+  auto paid_by = of.waits ? std::optional(of.waits->pay_by + processor::page_grace) : std::nullopt;
+  if (!paid_by && of.authorize_by != timestamp{}) paid_by = of.authorize_by;
   if (!risk::is_held(of.screening)) return paid_by;
   return paid_by.value_or(of.ordered_at + authorized_within) + risk::review_allowance(of.screening.value());
 }

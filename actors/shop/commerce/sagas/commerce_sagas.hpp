@@ -16,6 +16,9 @@ sagas::definition checkout_v1();
 sagas::definition hosted_payment();
 sagas::definition transfer_payment();
 sagas::reaction signal_transfer_receipt();
+/// A payment without an order, and the reaction that starts it.
+sagas::definition charge_directly();
+sagas::reaction start_direct_charge();
 /// An order whose customer cancels it before the parcel leaves.
 sagas::definition cancel_order();
 /// A refund that the merchant has accepted is made on the order's payment.

@@ -15,6 +15,7 @@ struct charge {
   std::string payment_id, order_id, customer;
   std::optional<commerce::means> means;  ///< absent: a card
   timestamp page_expires_at{};           ///< of a hosted payment, if known
+  timestamp authorize_by{};              ///< likewise, of any other
 };
 
 /// Whether a provider or a wallet moves this amount. Staff move the money of bank transfers.
@@ -36,7 +37,8 @@ inline sagas::call move_money(processor::operation what, const charge& of, const
                          .reference = std::move(reference),
                          .token = of.means ? of.means->token : "",
                          .hosted = of.means && of.means->hosted,
-                         .page_expires_at = of.page_expires_at});
+                         .page_expires_at = of.page_expires_at,
+                         .authorize_by = what == processor::operation::authorize ? of.authorize_by : timestamp{}});
 }
 
 }  // namespace bv::commerce_sagas

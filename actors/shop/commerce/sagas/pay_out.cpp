@@ -8,6 +8,7 @@
 #include <bitvelocity/toolkit/encoding.hpp>
 
 #include "actors/shop/commerce/rules/order_refunds.hpp"
+#include "actors/shop/commerce/rules/refunds/refunds.hpp"
 #include "actors/shop/commerce/sagas/calls.hpp"
 
 namespace bv::commerce_sagas {
@@ -49,12 +50,16 @@ call pay_out_start(const runtime::logged_event& event, const std::string& key, s
 std::vector<call> start_pay_out(const runtime::logged_event& event, const payment::refund_made& fact,
                                 const payment::state& now) {
   const bool tracked = fact.status == payment::refund_status::owed;
-  if (order::ends_payment(fact.refund_id) || (!tracked && fact.status != payment::refund_status::booked)) return {};
+  // The ledger reports a wallet's refund when it has sent the money, so the response to the request says nothing.
+  const bool to_wallet = fact.status == payment::refund_status::pending && payment::is_paid_by_wallet(now);
+  if (order::ends_payment(fact.refund_id) || !(tracked || to_wallet || fact.status == payment::refund_status::booked))
+    return {};
   return {pay_out_start(event, now.id + "/" + fact.refund_id, tracked ? tracked_version : untracked_version,
                         {now.id, fact.refund_id, fact.amount, now.customer, now.means, 0, {}})};
 }
 
 std::vector<call> tell_order(const payment::refund_made& fact, const payment::state& now) {
+  if (now.order_id.empty()) return {};
   if (fact.refund_id == order::refund_of_returned) return {};  // its saga ends the order
   const bool unpaid = fact.status == payment::refund_status::owed || fact.status == payment::refund_status::pending ||
                       now.transfer.has_value();  // staff have yet to transfer it
@@ -66,7 +71,7 @@ std::vector<call> follow_refund(const runtime::logged_event& event, const paymen
                                 const payment::state& now) {
   using enum payment::refund_status;
   const auto& refund = fact.refund;
-  if (refund.status == paid && fact.previous != paid)
+  if (refund.status == paid && fact.previous != paid && !now.order_id.empty())
     return {to<order::contract>(now.order_id, order::announce_refund{refund.id})};
   const bool is_check = refund.status == pending && fact.previous == pending && !refund.provider_id.empty();
   if (refund.status != owed && !is_check) return {};

@@ -3,6 +3,7 @@
 #include "actors/shop/commerce/contracts/product.hpp"
 #include "actors/shop/commerce/contracts/sale_ticker.hpp"
 #include "actors/shop/commerce/rules/order_refunds.hpp"
+#include "actors/shop/commerce/rules/orders/replacements.hpp"
 #include "actors/shop/commerce/sagas/calls.hpp"
 
 namespace bv::commerce_sagas {
@@ -24,9 +25,10 @@ vector<share> shares_in(const std::optional<commerce::particulars>& of, const co
 /// is the order of whoever comes first; the other has his cart back.
 call start_checkout(cart::checkout_started& fact) {
   auto shares = shares_in(fact.particulars, fact.lines);
-  auto start = sagas::to_saga("checkout", fact.order_id,
-                              purchase{fact.order_id, fact.customer, std::move(fact.lines), fact.total, fact.at,
-                                       std::move(fact.particulars), std::move(shares), fact.waits, fact.screening});
+  auto start = sagas::to_saga(
+      "checkout", fact.order_id,
+      purchase{fact.order_id, fact.customer, std::move(fact.lines), fact.total, fact.at, std::move(fact.particulars),
+               std::move(shares), fact.waits, fact.screening, fact.authorize_by});
   start.otherwise =
       std::make_shared<const call>(to<cart::contract>(fact.customer, cart::reopen_after_checkout{fact.order_id}));
   return start;
@@ -69,7 +71,12 @@ vector<call> free_shares(const order::refunded& fact, const order::state& now) {
   return calls;
 }
 call start_restocking(const order::goods_returned& fact, const order::state& now) {
-  return sagas::to_saga("restock", now.id + "~" + fact.id, homecoming{now.id, fact.lines, now.placed_at});
+  // The inventory writes off units that were sold before their product was created, as a replacement's may have been.
+  auto sold_at = now.placed_at;
+  for (const auto& request : now.returns)
+    if (order::has_issued_replacements(request) && !order::within(request.exchange_for, fact.lines).empty())
+      sold_at = std::max(sold_at, request.asked_at);
+  return sagas::to_saga("restock", now.id + "~" + fact.id, homecoming{now.id, fact.lines, sold_at});
 }
 
 call start_exchange(const order::exchange_begun& fact) {
@@ -108,6 +115,7 @@ vector<sagas::reaction> reactions() {
   vector<sagas::reaction> all{
       when<cart::contract, cart::checkout_started>("start-checkout", start_checkout),
       signal_transfer_receipt(),
+      start_direct_charge(),
       when_with_state<order::contract, order::cancellation_requested>("start-cancel", start_cancel)
           .ignore_rejection("saga_exists"),
       when_with_state<order::contract, order::refund_accepted>("start-repayment", start_refund),
@@ -125,9 +133,9 @@ vector<sagas::reaction> reactions() {
 }
 
 vector<sagas::definition> definitions() {
-  return {checkout(),        checkout_v1(),   hosted_payment(),  transfer_payment(),
-          cancel_order(),    refund_order(),  refund_order_v1(), pay_out(),
-          tracked_pay_out(), restock_goods(), exchange_goods(),  exchange_goods_v1()};
+  return {checkout(),       checkout_v1(),       hosted_payment(), transfer_payment(), cancel_order(),
+          refund_order(),   refund_order_v1(),   pay_out(),        tracked_pay_out(),  restock_goods(),
+          exchange_goods(), exchange_goods_v1(), charge_directly()};
 }
 
 }  // namespace bv::commerce_sagas

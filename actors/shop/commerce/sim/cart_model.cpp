@@ -15,7 +15,7 @@ using cart_state = cart_model::state;
 
 /// As the cart has them: it takes no more of an item, and no more lines.
 constexpr std::uint32_t quantity_max = 10;
-constexpr std::size_t lines_max = 50;
+constexpr std::size_t lines_max = 100;
 /// Each command without a response can double the search. If a cart has more, their log records take their place.
 constexpr std::ptrdiff_t searched_unknown_commands_max = 6;
 

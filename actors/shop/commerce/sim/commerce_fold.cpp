@@ -178,6 +178,7 @@ void fold(commerce::order::state& now, const commerce::order::event& happened) {
   };
   const auto done_with = [&](const grant& granted) {
     gather(now.returned, granted.lines);
+    for (const auto& back : granted.replacements) now.returned_replacements.push_back(back);
     now.withheld_minor += granted.withheld_minor;
     if (!granted.refund_id.empty()) now.shortfall_minor = granted.shortfall_minor;
     for (const auto& one : granted.lines)
@@ -255,6 +256,7 @@ void fold(commerce::order::state& now, const commerce::order::event& happened) {
             },
             [&](const invoice_due&) { now.invoiced = true; },
             [](const customer_due&) {},
+            [&](const texts_retained& fact) { now.retained_texts = fact.texts; },
             [&](const cancellation_requested&) { now.request = request::cancellation; },
             [&](const refund_requested&) { now.request = request::refund; },
             [&](const request_declined&) {
@@ -319,6 +321,8 @@ void fold(commerce::payment::state& now, const commerce::payment::event& happene
                      count_refunds(now.refunded == now.amount);
                    },
                    [&](const dispute_recorded& fact) { now.disputes.put(fact.dispute); },
+                   [&](const charge_started& fact) { now.reference = fact.reference; },
+                   [&](const repayment_recorded& fact) { now.repayments.push_back(fact.repayment); },
                    [&](const timed_out&) { reach(status::timed_out); }},
              happened);
   now.updated_at = std::visit([](const auto& fact) { return fact.at; }, happened);

@@ -125,10 +125,10 @@ TEST_CASE("cart: nothing goes in that a checkout then refuses") {
   old.then({quantity_set{line_of("SHIP-1", 3, 6'000'00), start}});
 }
 
-TEST_CASE("cart: as many lines as an order, but more of what it holds") {
+TEST_CASE("cart: 100 lines at most, but more of what it holds") {
   cart_story story;
   story.offer("SKU-0", 1'00, 100);
-  story.given(many_lines(49, 1'00)).when(add_item{"MUG-1", 1}).then({added("MUG-1", 1, 12'50)});
+  story.given(many_lines(99, 1'00)).when(add_item{"MUG-1", 1}).then({added("MUG-1", 1, 12'50)});
   story.when(add_item{"PEN-1", 1}).rejected("cart_full");
   story.when(add_item{"SKU-0", 1}).then({item_added{line_of("SKU-0", 2, 1'00), 1, start}});
 }

@@ -219,6 +219,8 @@ TEST_CASE("order: while a cancellation is being worked on it does not move on") 
 /// What has been sold, and the ways in which it goes back.
 const unit_list one_mug{{"MUG-1", 1}}, both_mugs{{"MUG-1", 2}};
 
+std::vector<refund_part> on_mugs(std::int64_t minor) { return {{"MUG-1", minor}}; }
+
 grant granted(std::string id, std::optional<money> amount, unit_list lines = {}, bool restock = false) {
   return {std::move(id), std::move(amount), std::move(lines), restock};
 }
@@ -231,7 +233,7 @@ TEST_CASE("order: whoever wants the money back before the parcel leaves gets it,
   story.when(request_refund{}).without_effect();
   story.by("").when(ship{}).rejected("order_request_pending");
   story.when(record_refund{"order-refund-3", price, "too dear", nothing});
-  story.then({refund_recorded{"order-refund-3", price, "too dear", start, nothing},
+  story.then({refund_recorded{"order-refund-3", price, "too dear", start, nothing, on_mugs(25'00)},
               refunded{price, "too dear", start, true}, goods_returned{"return-5", both_mugs, start}});
   CHECK(story.now_held().status == status::refunded);
   CHECK(story.now_held().request == request::none);
@@ -262,8 +264,8 @@ TEST_CASE("order: a refund is accepted line by line, as an amount, or for everyt
     story.then({refund_accepted{granted(id, money{12'50, "USD"}, one_mug, true), "broken", "staff", start}});
     story.when(accept_refund{.everything = true}).rejected("order_request_pending");
     story.by("").when(record_refund{id, {12'50, "USD"}, "", {12'50, "USD"}});
-    story.then(
-        {refund_recorded{id, {12'50, "USD"}, "", start, {12'50, "USD"}}, goods_returned{"return-6", one_mug, start}});
+    story.then({refund_recorded{id, {12'50, "USD"}, "", start, {12'50, "USD"}, on_mugs(12'50)},
+                goods_returned{"return-6", one_mug, start}});
     CHECK(story.now_held().status == status::delivered);
     CHECK(story.now_held().returned == one_mug);
     story.by("staff").when(accept_refund{.lines = both_mugs}).rejected("units_unknown");
@@ -271,7 +273,7 @@ TEST_CASE("order: a refund is accepted line by line, as an amount, or for everyt
     story.then({refund_accepted{granted("order-refund-8", std::nullopt, one_mug), "", "staff", start}});
   }
   SUBCASE("a line for less than its price") {
-    story.when(accept_refund{.lines = one_mug, .amount = money{5'00, "USD"}});
+    story.when(accept_refund{.lines = one_mug, .amount = money{5'00, "USD"}, .units = units_after_refund::given_up});
     story.then({refund_accepted{granted(id, money{5'00, "USD"}, one_mug), "", "staff", start}});
   }
   SUBCASE("money for no goods in particular") {
@@ -292,20 +294,20 @@ TEST_CASE("order: a refund is accepted line by line, as an amount, or for everyt
 TEST_CASE("order: fully refunded on its payment it does not ship, whoever made the refunds") {
   order_story story;
   story.given(history(status::paid)).when(record_refund{"r-1", {10'00, "USD"}, "late", {15'00, "USD"}});
-  story.then({refund_recorded{"r-1", {10'00, "USD"}, "late", start, {15'00, "USD"}}});
+  story.then({refund_recorded{"r-1", {10'00, "USD"}, "late", start, {15'00, "USD"}, on_mugs(10'00)}});
   story.when(record_refund{"r-1", {10'00, "USD"}, "late", {15'00, "USD"}}).without_effect();
   CHECK(story.now_held().refunded == money{10'00, "USD"});
   story.when(record_refund{"r-2", {15'00, "USD"}, "lost", nothing});
-  story.then({refund_recorded{"r-2", {15'00, "USD"}, "lost", start, nothing}, refunded{price, "lost", start, true},
-              goods_returned{"return-4", both_mugs, start}});
+  story.then({refund_recorded{"r-2", {15'00, "USD"}, "lost", start, nothing, on_mugs(15'00)},
+              refunded{price, "lost", start, true}, goods_returned{"return-4", both_mugs, start}});
   story.when(ship{}).rejected("order_transition");
 }
 
 TEST_CASE("order: it counts what its payment has given back before orders heard of refunds") {
   order_story story;
   story.given(history(status::paid)).when(record_refund{"r-2", {15'00, "USD"}, "lost", nothing});
-  story.then({refund_recorded{"r-2", {15'00, "USD"}, "lost", start, nothing}, refunded{price, "lost", start, true},
-              goods_returned{"return-3", both_mugs, start}});
+  story.then({refund_recorded{"r-2", {15'00, "USD"}, "lost", start, nothing, on_mugs(15'00)},
+              refunded{price, "lost", start, true}, goods_returned{"return-3", both_mugs, start}});
   SUBCASE("and that a saga had brought everything back with the money") {
     order_story old;
     old.given(history(status::refunded)).by("staff").when(take_back{one_mug}).rejected("units_unknown");
@@ -336,7 +338,7 @@ TEST_CASE("order: what it may do later is refused for now, what it can't do any 
 TEST_CASE("order: refunded before the sale was written down it is refunded with it") {
   order_story story;
   story.given(history(status::confirmed)).when(record_refund{"r-1", price, "mistake", nothing});
-  story.then({refund_recorded{"r-1", price, "mistake", start, nothing}});
+  story.then({refund_recorded{"r-1", price, "mistake", start, nothing, on_mugs(25'00)}});
   story.when(mark_paid{})
       .then({paid{start}, refunded{price, "", start, true}, goods_returned{"return-3", both_mugs, start}});
 }
@@ -344,7 +346,7 @@ TEST_CASE("order: refunded before the sale was written down it is refunded with 
 TEST_CASE("order: a parcel on its way is not on the shelf, until somebody says that it is back") {
   order_story story;
   story.given(history(status::shipped)).when(record_refund{"r-1", price, "lost", nothing});
-  story.then({refund_recorded{"r-1", price, "lost", start, nothing}, refunded{price, "lost", start}});
+  story.then({refund_recorded{"r-1", price, "lost", start, nothing, on_mugs(25'00)}, refunded{price, "lost", start}});
   story.by("alice").when(take_back{one_mug}).rejected("order_yours", error_kind::forbidden);
   story.by("staff").when(take_back{one_mug}).then({goods_returned{"return-6", one_mug, start}});
   story.when(take_back{both_mugs}).rejected("units_unknown");
@@ -357,7 +359,7 @@ TEST_CASE("order: while it is being cancelled, a refund by hand ends nothing") {
   order_story story;
   story.given(history(status::paid)).given({cancellation_requested{"", "alice", start}});
   story.when(record_refund{"r-1", price, "mistake", nothing})
-      .then({refund_recorded{"r-1", price, "mistake", start, nothing}});
+      .then({refund_recorded{"r-1", price, "mistake", start, nothing, on_mugs(25'00)}});
   SUBCASE("the saga does") { story.when(order::cancel{"late"}).then({cancelled{"late", start}}); }
   SUBCASE("or nobody could cancel it") {
     story.when(decline_request{"too late"});

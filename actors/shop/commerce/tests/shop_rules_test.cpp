@@ -47,6 +47,9 @@ TEST_CASE("shop rules: an operator's amounts hold for their currency") {
                           .order_minimum = {"0 JPY", "1.500 KWD"},
                           .order_maximum = {"20000.00 EUR", "0 USD"}}};
   CHECK(rules_of(shop.about).order_lines_max == 7);
+  CHECK(cart_lines_limit(rules_of(shop.about)) == 7);
+  CHECK(cart_lines_limit({}) == 100);
+  CHECK(cart_lines_limit({.order_lines_max = 7, .cart_lines_max = 20}) == 20);
   CHECK(shop.worth("JPY") == order_worth{0, 1'500'000});
   CHECK(shop.worth("KWD").min_minor == 1'500);
   CHECK(shop.worth("EUR") == order_worth{10'00, 20'000'00});

@@ -1,11 +1,12 @@
-// Orders and invoices as CSV, for accounting. Amounts are decimal numbers in the row's currency, and dates are days in
-// the shop's time zone. Every text cell is guarded, because customers choose names and order IDs.
+// Orders and invoices as CSV, for accounting. An order's date is a day in the shop's time zone, and a document's date
+// is the one that it prints.
 
 #include <algorithm>
-#include <bitvelocity/toolkit/csv.hpp>
 #include <bitvelocity/toolkit/rules.hpp>
 
+#include "actors/shop/commerce/retained_invoices.hpp"
 #include "actors/shop/commerce/rules/orders/refund_parts.hpp"
+#include "actors/shop/commerce/views/book_csv.hpp"
 #include "actors/shop/commerce/views/orders_by_customer.hpp"
 #include "actors/shop/commerce/views/queries.hpp"
 #include "actors/shop/commerce/views/sales.hpp"
@@ -13,47 +14,15 @@
 namespace bv::commerce {
 namespace {
 
-/// The response is built in memory.
-constexpr std::size_t exported_orders_max = 50'000;
 /// Invoices are listed by number. Their times can run backwards by the difference between the clocks of two nodes.
 constexpr duration invoice_clock_skew_max = std::chrono::hours{1};
 
-class book_csv {
- public:
-  /// The byte order mark makes Excel read the file as UTF-8.
-  explicit book_csv(std::string_view header) : content_("\xEF\xBB\xBF" + std::string(header) + "\r\n") {}
-
-  void add_row(const std::vector<std::string>& texts, const std::string& currency,
-               std::initializer_list<std::int64_t> amounts_minor) {
-    std::vector<std::string> cells;
-    cells.reserve(texts.size() + 1 + amounts_minor.size());
-    for (const auto& text : texts) cells.push_back(as_no_formula(text));
-    cells.push_back(currency);
-    for (const auto minor : amounts_minor) {
-      const auto amount = common::to_text(common::money{minor, currency});
-      cells.push_back(amount.substr(0, amount.find(' ')));
-    }
-    content_ += csv_line(cells, ',');
-  }
-
-  [[nodiscard]] desk::csv_file file() && { return {"text/csv; charset=utf-8", std::move(content_)}; }
-
- private:
-  std::string content_;
-};
-
-auto export_too_large() {
-  return common::malformed(
-      "too_many_orders",
-      "an export is limited to " + std::to_string(exported_orders_max) + " orders or invoices; choose fewer days",
-      "from");
-}
-
 /// The cells customer, name, company, email, country and region.
-void add_customer_cells(std::vector<std::string>& cells, const order::state& sold, const runtime::asking& from) {
+template <class Plain>
+void add_customer_cells(std::vector<std::string>& cells, const order::state& sold, const Plain& plain) {
   const auto who = sold.particulars ? sold.particulars->parties : parties{};
   const auto billed = who.bill_to.value_or(who.ship_to.value_or(address{}));
-  cells.insert(cells.end(), {sold.customer, from.plain(billed.name), from.plain(billed.company), from.plain(who.email),
+  cells.insert(cells.end(), {sold.customer, plain(billed.name), plain(billed.company), plain(who.email),
                              tax_country_of(sold), sold.particulars ? sold.particulars->bill.tax_region : ""});
 }
 
@@ -65,8 +34,8 @@ result<desk::csv_file> export_orders(const desk::orders_as_csv& query, const run
   };
   const common::index_range placed{row_key(order_table::all, {tenant, ""}), place_before(days.ends()),
                                    place_before(days.begins()), true};
-  BV_ASSIGN(const auto entries, common::read_index(view, placed, std::nullopt, exported_orders_max + 1));
-  if (entries.size() > exported_orders_max) return export_too_large();
+  BV_ASSIGN(const auto entries, common::read_index(view, placed, std::nullopt, exported_rows_max + 1));
+  if (entries.size() > exported_rows_max) return export_too_large();
   book_csv csv(
       "order_id,order_number,date,status,invoice,customer,name,company,email,country,region,"
       "currency,goods_net,shipping_net,tax,total,refunded,refunded_tax");
@@ -77,7 +46,7 @@ result<desk::csv_file> export_orders(const desk::orders_as_csv& query, const run
     std::vector<std::string> cells{sold.id, sold.number, common::day_text(common::day_of(sold.placed_at, days.zone)),
                                    std::string(to_string(sold.status)),
                                    papers.all.empty() ? "" : papers.all.front().number};
-    add_customer_cells(cells, sold, from);
+    add_customer_cells(cells, sold, [&](std::string_view text) { return from.plain(text); });
     const auto whole = order::bill_of(sold);
     const auto shipping_net = whole.shipping ? whole.shipping->total_minor - whole.shipping->tax_minor : 0;
     std::int64_t tax = 0, refunded_tax = 0;
@@ -91,22 +60,24 @@ result<desk::csv_file> export_orders(const desk::orders_as_csv& query, const run
   return std::move(csv).file();
 }
 
-/// Oldest first.
+/// Oldest first. Includes those that are in the period in any time zone.
 result<std::vector<invoice_book::document>> documents_issued_in(const report_period& days, std::string_view tenant,
                                                                 const runtime::projection_view& view) {
   const auto prefix = row_key(order_table::issued, {tenant, ""});
-  const auto begins = days.begins(), ends = days.ends();
+  const auto begins = days.begins() - zones_differ_max, ends = days.ends() + zones_differ_max;
   std::vector<invoice_book::document> found;
+  std::size_t inside = 0;
   result<void> decoded;
   BV_TRY(view.scan(prefix, common::after_all(prefix), false, [&](bytes_view, bytes_view value) {
     invoice_book::document paper;
     decoded = decode(value, paper);
     if (!decoded || paper.issued_at + invoice_clock_skew_max < begins) return false;
+    if (begins + zones_differ_max <= paper.issued_at && paper.issued_at + zones_differ_max < ends) ++inside;
     if (begins <= paper.issued_at && paper.issued_at < ends) found.push_back(std::move(paper));
-    return found.size() <= exported_orders_max;
+    return inside <= exported_rows_max;
   }));
   BV_TRY(decoded);
-  if (found.size() > exported_orders_max) return export_too_large();
+  if (inside > exported_rows_max) return export_too_large();
   std::ranges::reverse(found);
   return found;
 }
@@ -125,16 +96,18 @@ result<desk::csv_file> export_invoices(const desk::invoices_as_csv& query, const
     const auto* const refund = sold.refunds.find(paper.refund_id);
     // The read model can see a number a moment before it sees the order's event.
     if (!sold.particulars || (!refund && !paper.refund_id.empty())) continue;
+    const auto printed = common::day_of(paper.issued_at, std::string(document_time_zone(sold)));
+    if (printed < days.first || printed > days.last) continue;
     const auto& whole = sold.particulars->bill;
     const std::int64_t sign = refund ? -1 : 1;
     for (const auto& sum : refund ? order::sums_by_rate(whole, refund->parts) : order::sums_by_rate(whole)) {
       std::vector<std::string> cells{paper.number,
                                      refund ? "credit_note" : "invoice",
-                                     common::day_text(common::day_of(paper.issued_at, days.zone)),
+                                     common::day_text(printed),
                                      papers.all.front().number,
                                      sold.id,
                                      sold.number};
-      add_customer_cells(cells, sold, from);
+      add_customer_cells(cells, sold, [&](std::string_view text) { return from.plain(document_text(sold, text)); });
       cells.insert(cells.end(), {sum.name, sum.percent});
       csv.add_row(cells, sold.total.currency,
                   {sign * sum.net_minor, sign * sum.tax_minor, sign * (sum.net_minor + sum.tax_minor)});

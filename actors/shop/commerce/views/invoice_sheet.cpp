@@ -5,6 +5,7 @@
 #include <bitvelocity/toolkit/language.hpp>
 #include <bitvelocity/toolkit/strings.hpp>
 
+#include "actors/shop/commerce/retained_invoices.hpp"
 #include "actors/shop/commerce/rules/address.hpp"
 #include "actors/shop/commerce/rules/orders/refund_parts.hpp"
 
@@ -13,7 +14,8 @@ namespace {
 
 struct invoice_words {
   const char *language, *invoice, *credit_note, *date, *order, *ordered, *tax_id, *ship_to, *item, *quantity,
-      *unit_price, *discount, *tax, *amount, *total, *includes, *on, *paid, *refunded, *by_line, *by_total, *reclaimed;
+      *unit_price, *discount, *tax, *amount, *total, *includes, *on, *paid, *refunded, *by_line, *by_total, *reclaimed,
+      *refund_due;
   char decimal_mark;
 };
 
@@ -40,6 +42,7 @@ constexpr invoice_words invoice_languages[] = {
      "Tax is rounded for each line.",
      "Tax is rounded once for each rate.",
      "Discount that no longer applies",
+     "The refund goes to the payment method of the order.",
      '.'},
     {"de",
      "Rechnung",
@@ -63,6 +66,7 @@ constexpr invoice_words invoice_languages[] = {
      "Die Steuer ist je Position gerundet.",
      "Die Steuer ist je Steuersatz gerundet.",
      "Entfallener Rabatt",
+     "Die Erstattung erfolgt auf das Zahlungsmittel der Bestellung.",
      ','},
     {"ja",
      "請求書",
@@ -86,6 +90,7 @@ constexpr invoice_words invoice_languages[] = {
      "税額は明細ごとに端数処理しています。",
      "税額は税率ごとに端数処理しています。",
      "適用外となった割引",
+     "ご注文時のお支払い方法に返金いたします。",
      '.'},
 };
 
@@ -130,7 +135,8 @@ class sheet_writer {
     auto facts = fact(say_.date, date(paper.issued_at)) + fact(say_.order, sold_.number) +
                  fact(say_.ordered, date(sold_.placed_at));
     if (refund) facts += fact(say_.invoice, invoice);
-    const auto closing = refund ? html(say_.refunded)
+    // A credit note is issued before its refund is paid, which the first wording did not allow for.
+    const auto closing = refund ? html(paper.wording == 0 ? say_.refunded : say_.refund_due)
                                 : html::of("{} {}", {say_.paid, bill_.taxes.empty()                ? ""
                                                                 : bill_.rounding == rounding::line ? say_.by_line
                                                                                                    : say_.by_total});
@@ -174,11 +180,10 @@ class sheet_writer {
   }
 
   [[nodiscard]] html addresses() const {
-    const auto label = [&](const address& one) {
-      return in_lines(address_lines(one, who_.language, [&](std::string_view text) { return from_.plain(text); }));
-    };
+    const auto plain = [&](std::string_view text) { return from_.plain(document_text(sold_, text)); };
+    const auto label = [&](const address& one) { return in_lines(address_lines(one, who_.language, plain)); };
     const auto& billed = who_.bill_to ? who_.bill_to : who_.ship_to;
-    auto made = html::of("<p>{}</p>", {billed ? label(*billed) : html(from_.plain(who_.email))});
+    auto made = html::of("<p>{}</p>", {billed ? label(*billed) : html(plain(who_.email))});
     if (who_.bill_to && who_.ship_to)
       made += html::of("<p><small>{}</small><br>{}</p>", {say_.ship_to, label(*who_.ship_to)});
     return made;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <bitvelocity/toolkit/rules.hpp>
 
+#include "actors/shop/commerce/retained_invoices.hpp"
 #include "actors/shop/commerce/rules/address.hpp"
 #include "actors/shop/commerce/views/invoice_sheet.hpp"
 #include "actors/shop/commerce/views/orders_by_customer.hpp"
@@ -64,7 +65,7 @@ result<desk::invoice_page> list_invoices(const desk::list_invoices& query, const
     page.summaries.push_back({paper.number,
                               {refund ? -refund->amount.minor : sold.total.minor, sold.total.currency},
                               sold.customer,
-                              billed ? billed->name : who.email});
+                              std::string(document_text(sold, billed ? billed->name : who.email))});
   }
   return page;
 }

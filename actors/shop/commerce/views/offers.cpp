@@ -17,6 +17,7 @@
 #include "actors/shop/commerce/rules/address.hpp"
 #include "actors/shop/commerce/rules/pricing/promotion_uses.hpp"
 #include "actors/shop/commerce/views/queries.hpp"
+#include "actors/wallet/views/time_zone.hpp"
 
 namespace bv::commerce {
 
@@ -26,6 +27,7 @@ using common::row_key;
 namespace {
 
 constexpr std::string_view offers_name = "offers";
+static_assert(offers_name == payments::time_zone_view_name);
 
 /// No claim outlasts its sale by more: `reservation_minutes` has this limit.
 constexpr duration claims_last_max = std::chrono::days{30};
@@ -38,9 +40,15 @@ class offers_entry {
       : tenant_(of.tenant()), id_(of.id()), rows_(rows) {}
 
   result<void> operator()(const shop::terms_set& fact) {
-    return rows_.put(row_key('t', {tenant_}), encode(fact.terms)), result<void>();
+    rows_.put(row_key('t', {tenant_}), encode(fact.terms));
+    rows_.put(payments::time_zone_key(tenant_), fact.terms.seller.time_zone);
+    return {};
   }
-  result<void> operator()(const shop::terms_dropped&) { return rows_.remove(row_key('t', {tenant_})), result<void>(); }
+  result<void> operator()(const shop::terms_dropped&) {
+    rows_.remove(row_key('t', {tenant_}));
+    rows_.remove(payments::time_zone_key(tenant_));
+    return {};
+  }
 
   result<void> operator()(const promotion::offered& fact) {
     BV_TRY(list_as_automatic(fact.offer.automatic));
@@ -118,7 +126,7 @@ class offers_entry {
 class offers_projection final : public runtime::projection {
  public:
   std::string name() const override { return std::string(offers_name); }
-  std::uint32_t revision() const override { return 2; }
+  std::uint32_t revision() const override { return 3; }
   std::vector<runtime::event_interest> interests() const override { return {{"shop"}, {"promotion"}, {"sale"}}; }
 
   result<void> apply(const runtime::logged_event& logged, runtime::projection_rows& rows) const override {

@@ -112,8 +112,10 @@ result<void> enter_order(const runtime::logged_event& logged, runtime::projectio
                    logged.entity.text());
   if (auto* const made = std::get_if<order::refund_recorded>(&happened); made && made->parts.empty())
     made->parts = refund_parts(whole, made->refund_id, made->amount.minor);
+  const auto units_before = units_to_compare(kept, happened);
   BV_TRY(count_sales(tenant, kept, happened, rows));
   evolve_and_index(tenant, whole, happened, rows);
+  if (units_before) BV_TRY(count_unit_changes(tenant, kept, *units_before, logged.at, rows));
   rows.put_decoded(key.view(), edited);
   return {};
 }
@@ -148,7 +150,7 @@ result<void> enter_joined_guest(const runtime::logged_event& logged, runtime::pr
 class orders_projection final : public runtime::projection {
  public:
   std::string name() const override { return std::string(orders_name); }
-  std::uint32_t revision() const override { return 6; }
+  std::uint32_t revision() const override { return 7; }
   std::vector<runtime::event_interest> interests() const override {
     return {{"order"},
             {"invoice_book"},

@@ -42,26 +42,40 @@ void apply_to(payment_row& row, const payment::requested& fact) {
   row = {fact.id, fact.customer, fact.order_id, payment::status::requested, fact.amount, 0, fact.at, fact.at};
   if (fact.means) row.provider = fact.means->provider;
 }
-void apply_to(payment_row& row, const payment::authorized& fact) { move_to(row, payment::status::authorized, fact.at); }
+void apply_to(payment_row& row, const payment::authorized& fact) {
+  if (row.provider == provider::card) row.provider_reference = fact.authorization_code;
+  move_to(row, payment::status::authorized, fact.at);
+}
+void apply_to(payment_row& row, const payment::charge_started& fact) { row.reference = fact.reference; }
+void apply_to(payment_row& row, const payment::repayment_recorded& fact) { row.updated_at = fact.at; }
 void apply_to(payment_row& row, const payment::declined& fact) { move_to(row, payment::status::declined, fact.at); }
 void apply_to(payment_row& row, const payment::attempt_failed& fact) { row.updated_at = fact.at; }
 void apply_to(payment_row& row, const payment::captured& fact) { move_to(row, payment::status::captured, fact.at); }
 void apply_to(payment_row& row, const payment::voided& fact) { move_to(row, payment::status::voided, fact.at); }
+bool is_waiting(payment::refund_status status) {
+  return status == payment::refund_status::owed || status == payment::refund_status::pending;
+}
 void count_refund(payment_row& row, bool fully_booked, timestamp at) {
   move_to(row, fully_booked && row.failed_refunds == 0 ? payment::status::refunded : payment::status::captured, at);
 }
 void apply_to(payment_row& row, const payment::refund_made& fact) {
   row.refunded_minor += fact.amount.minor;
+  if (is_waiting(fact.status)) ++row.waiting_refunds;
   count_refund(row, fact.left.minor == 0, fact.at);
 }
 void apply_to(payment_row& row, const payment::refund_updated& fact) {
+  if (is_waiting(fact.previous)) --row.waiting_refunds;
+  if (is_waiting(fact.refund.status)) ++row.waiting_refunds;
   if (fact.previous == payment::refund_status::failed) --row.failed_refunds;
   if (fact.refund.status == payment::refund_status::failed) ++row.failed_refunds;
   count_refund(row, row.refunded_minor == row.amount.minor, fact.at);
 }
 void apply_to(payment_row& row, const payment::dispute_recorded& fact) { row.updated_at = fact.at; }
 void apply_to(payment_row& row, const payment::timed_out& fact) { move_to(row, payment::status::timed_out, fact.at); }
-void apply_to(payment_row& row, const payment::customer_awaited& fact) { row.updated_at = fact.at; }
+void apply_to(payment_row& row, const payment::customer_awaited& fact) {
+  row.provider_reference = fact.reference;
+  row.updated_at = fact.at;
+}
 void apply_to(payment_row& row, const payment::transfer_received& fact) {
   row.transfer_received = true;
   row.updated_at = fact.at;
@@ -85,7 +99,7 @@ void index_repayment(payment_row& row, std::string_view tenant, runtime::project
 class payments_projection final : public runtime::projection {
  public:
   std::string name() const override { return std::string(payments_view_name); }
-  std::uint32_t revision() const override { return 1; }
+  std::uint32_t revision() const override { return 2; }
   runtime::event_order order() const override { return runtime::event_order::per_entity; }
   std::vector<runtime::event_interest> interests() const override { return {{"payment"}}; }
 

@@ -3,7 +3,9 @@
 //
 //   f/<tenant>/c/<quarter><currency><channel>
 //   f/<tenant>/p/<quarter><currency><sku>/<category>
-//   f/<tenant>/t/<quarter><currency><country>/<percent>/<region>
+//   f/<tenant>/t/<quarter><currency><country>/<percent>/<region>\n<time zone>
+//
+// Tax is the exception: it stays on the day that its invoice shows, in the time zone that the order was placed with.
 
 #include "actors/shop/commerce/views/sales.hpp"
 
@@ -15,6 +17,7 @@
 #include <map>
 
 #include "actors/shop/commerce/rules/orders/refund_parts.hpp"
+#include "actors/shop/commerce/rules/orders/replacements.hpp"
 #include "actors/shop/commerce/rules/pricing/taxes.hpp"
 #include "actors/shop/commerce/views/offers.hpp"
 #include "actors/shop/commerce/views/orders_by_customer.hpp"
@@ -36,9 +39,10 @@ constexpr std::string_view shipping_key = "(shipping)";
 void add(figures& to, const figures& more) {
   for (const auto field :
        {&figures::orders, &figures::units, &figures::gross_minor, &figures::discounts_minor, &figures::shipping_minor,
-        &figures::tax_minor, &figures::refunds_minor, &figures::refunded_tax_minor})
+        &figures::tax_minor, &figures::refunds_minor, &figures::refunded_tax_minor, &figures::returned_units})
     to.*field += more.*field;
   to.net_minor = to.gross_minor - to.discounts_minor + to.shipping_minor + to.tax_minor - to.refunds_minor;
+  to.net_units = to.units - to.returned_units;
   to.net_of_tax_minor = to.net_minor - to.tax_minor + to.refunded_tax_minor;
 }
 
@@ -82,7 +86,25 @@ class booking {
     return parts.empty() ? result<void>() : close();
   }
 
+  result<void> unit_changes(const order::unit_list& gained, const order::unit_list& returned) {
+    for (const auto& item : gained) BV_TRY(part(item.sku, {.units = item.quantity}));
+    for (const auto& item : returned) BV_TRY(part(item.sku, {.returned_units = item.quantity}));
+    return gained.empty() && returned.empty() ? result<void>() : close();
+  }
+
  private:
+  /// A replacement counts in the category of what it replaced, as its revenue does.
+  std::string_view category_of(const std::string& sku) const {
+    if (const auto* const billed = bill_.lines.find(sku)) return billed->category;
+    for (const auto& request : of_.returns) {
+      if (request.status != order::return_status::exchanged || !request.exchange_for.find(sku)) continue;
+      const auto& replaced = request.swaps.empty() ? request.lines : request.swaps.front().ordered;
+      if (const auto* const billed = replaced.empty() ? nullptr : bill_.lines.find(replaced.front().sku))
+        return billed->category;
+    }
+    return {};
+  }
+
   figures sold(const auto& position, std::int64_t figures::*column, std::int64_t units) const {
     const auto tax_in_discount = bill_.tax_included ? tax_of(position.discount_minor, position.tax_percent, true) : 0;
     figures made{
@@ -94,7 +116,7 @@ class booking {
   result<void> part(const std::string& sku, const figures& more) {
     add(all_, more);
     if (sku.empty()) return write("p", {shipping_key, "/", shipping_key}, more);
-    return write("p", {sku, "/", bill_.lines.find(sku)->category}, more);
+    return write("p", {sku, "/", category_of(sku)}, more);
   }
   result<void> close() {
     const auto named = of_.particulars ? std::string_view(of_.particulars->channel) : std::string_view();
@@ -109,7 +131,7 @@ class booking {
   result<void> write_tax(std::string percent, const figures& more) {
     // "19" and "19.0" are one rate.
     while (percent.find('.') != percent.npos && (percent.ends_with('0') || percent.ends_with('.'))) percent.pop_back();
-    return write("t", {tax_country_of(of_), "/", percent, "/", bill_.tax_region}, more);
+    return write("t", {tax_country_of(of_), "/", percent, "/", bill_.tax_region, "\n", document_time_zone(of_)}, more);
   }
 
   const std::string_view tenant_;
@@ -120,6 +142,12 @@ class booking {
   runtime::projection_rows& rows_;
   figures all_;
 };
+
+/// What the customer has or will get, and has neither been refunded for nor sent back.
+order::unit_list units_with_customer(const order::state& sold) {
+  if (sold.status == order::status::cancelled) return {};
+  return order::within(order::physical_units(rest_of(sold, sold.returned), all_held_swaps(sold)), not_restocked(sold));
+}
 
 struct stored_figures {
   timestamp at;
@@ -212,7 +240,20 @@ result<desk::tax_report> tax_by_rate(const desk::tax_by_rate& query, const runti
   BV_ASSIGN(const auto days, period_of(query.from, query.until, from, tenant));
   std::map<std::array<std::string, 4>, desk::tax_figures> rows;
   std::map<std::string, desk::tax_figures> totals;
-  BV_TRY(each_between(view, tax_figures_of(tenant), days.begins(), days.ends(), [&](const stored_figures& one) {
+  std::map<std::string, std::pair<timestamp, timestamp>, std::less<>> periods;
+  const auto is_in_period = [&](timestamp at, std::string_view zone) {
+    auto found = periods.find(zone);
+    if (found == periods.end()) {
+      const report_period local{zone.empty() ? days.zone : std::string(zone), days.first, days.last};
+      found = periods.emplace(zone, std::pair(local.begins(), local.ends())).first;
+    }
+    return found->second.first <= at && at < found->second.second;
+  };
+  const auto begins = days.begins() - zones_differ_max, ends = days.ends() + zones_differ_max;
+  BV_TRY(each_between(view, tax_figures_of(tenant), begins, ends, [&](stored_figures one) {
+    const auto end = std::min(one.name.find('\n'), one.name.size());
+    if (!is_in_period(one.at, one.name.substr(std::min(end + 1, one.name.size())))) return;
+    one.name = one.name.substr(0, end);
     const auto first = one.name.find('/'), second = one.name.find('/', first + 1);
     const std::string currency(one.currency), country(one.name.substr(0, first)),
         percent(one.name.substr(first + 1, second - first - 1)), region(one.name.substr(second + 1));
@@ -232,12 +273,12 @@ result<desk::shortages> running_out(const desk::running_out& query, const runtim
   std::map<std::string, std::int64_t, std::less<>> sold;
   BV_TRY(each_between(view, figures_of(tenant, grouping::product), from.now - std::chrono::days{query.past_days},
                       from.now + quarter, [&](const stored_figures& one) {
-                        sold[std::string(one.name.substr(0, one.name.find('/')))] += one.counted.units;
+                        sold[std::string(one.name.substr(0, one.name.find('/')))] += one.counted.net_units;
                       }));
   desk::shortages found;
   for (const auto& [sku, units] : sold) {
     const auto stock = find_stock(from, tenant, sku);
-    if (units == 0 || !stock || !stock->on_sale || stock->untracked) continue;
+    if (units <= 0 || !stock || !stock->on_sale || stock->untracked) continue;
     const auto hours = stock->available * query.past_days * 24 / units;
     if (hours < query.within_days * 24)
       found.items.push_back({sku, name_in(*stock, ""), stock->available, units, hours});
@@ -276,6 +317,29 @@ std::string tax_country_of(const order::state& sold) {
          : who.bill_to ? who.bill_to->country
          : who.seller  ? who.seller->country
                        : "";
+}
+
+std::string_view document_time_zone(const order::state& sold) {
+  if (!sold.particulars || !sold.particulars->parties.seller) return {};
+  const auto& zone = sold.particulars->parties.seller->time_zone;
+  return zone.empty() ? std::string_view("UTC") : zone;
+}
+
+std::optional<order::unit_list> units_to_compare(const desk::kept_order& kept, const order::event& happened) {
+  using namespace order;
+  const bool moves_units =
+      std::holds_alternative<refund_recorded>(happened) || std::holds_alternative<settled_without_money>(happened) ||
+      std::holds_alternative<goods_returned>(happened) || std::holds_alternative<parcel_sent>(happened) ||
+      std::holds_alternative<cancelled>(happened) || std::holds_alternative<refunded>(happened);
+  if (!moves_units) return std::nullopt;
+  return kept.counted ? units_with_customer(kept.order) : rest_of(kept.order, {});
+}
+
+result<void> count_unit_changes(std::string_view tenant, const desk::kept_order& kept, const order::unit_list& before,
+                                timestamp at, runtime::projection_rows& rows) {
+  if (!kept.counted) return {};
+  const auto after = units_with_customer(kept.order);
+  return booking(tenant, kept.order, at, rows).unit_changes(order::less(after, before), order::less(before, after));
 }
 
 result<void> count_sales(std::string_view tenant, desk::kept_order& kept, const order::event& happened,

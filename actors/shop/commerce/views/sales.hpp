@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "actors/shop/commerce/contracts/desk.hpp"
+#include "actors/shop/commerce/rules/order_refunds.hpp"
 
 namespace bv::commerce {
 
@@ -31,6 +32,17 @@ result<std::vector<desk::figures>> sales_totals(const runtime::projection_view& 
 
 /// The country whose taxes applied to the order; empty if it has neither an address nor a seller.
 std::string tax_country_of(const order::state& sold);
+
+/// The time zone in which the order's documents are dated; empty if it has none. It points into `sold`.
+std::string_view document_time_zone(const order::state& sold);
+/// No two time zones begin a day further apart.
+inline constexpr duration zones_differ_max = std::chrono::hours{26};
+
+/// The units that the figures count before the event; nothing if such an event never changes them.
+std::optional<order::unit_list> units_to_compare(const desk::kept_order& kept, const order::event& happened);
+/// Counts the units that were returned or replaced since `before`. `kept`: after the event.
+result<void> count_unit_changes(std::string_view tenant, const desk::kept_order& kept, const order::unit_list& before,
+                                timestamp at, runtime::projection_rows& rows);
 
 /// Adds what an event of an order means for the figures. `kept`: as it was before, with the parts of its refunds, as the event has them.
 result<void> count_sales(std::string_view tenant, desk::kept_order& kept, const order::event& happened,

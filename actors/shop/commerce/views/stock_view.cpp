@@ -41,6 +41,7 @@ void copy_terms(stock_row& row, const Fact& fact) {
   row.category = fact.category;
   row.tax_class = details.tax_class.value_or("");
   row.weight_grams = details.weight ? details.weight->grams : 0;
+  row.without_shipping = details.shipping && !details.shipping->required;
   row.draft = publication.draft;
   row.published_from = publication.from;
   row.prices = details.prices.value_or(std::vector<common::money>{});

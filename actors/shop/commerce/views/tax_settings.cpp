@@ -1,11 +1,13 @@
 // Queries that help to get tax right: the regions of a country, and mistakes in the store settings.
 
+#include <algorithm>
 #include <bitvelocity/toolkit/listing.hpp>
 #include <set>
 
 #include "actors/shop/commerce/contracts/desk.hpp"
 #include "actors/shop/commerce/rules/address.hpp"
 #include "actors/shop/commerce/rules/pricing/regions.hpp"
+#include "actors/shop/commerce/rules/pricing/taxes.hpp"
 #include "actors/shop/commerce/views/offers.hpp"
 #include "actors/shop/commerce/views/queries.hpp"
 #include "actors/shop/commerce/views/stock_view.hpp"
@@ -27,6 +29,26 @@ result<desk::region_list> list_country_regions(const desk::country_regions& quer
   return list;
 }
 
+std::string place_name(const shop::tax_rate& rate) {
+  return rate.country + (rate.region.empty() ? "" : "-" + rate.region) +
+         (rate.postal_prefix.empty() ? "" : " (postal codes " + rate.postal_prefix + "…)");
+}
+
+/// Each place whose standard rate taxes goods of a class that has rates elsewhere. A rate of 0 overcharges nobody.
+std::vector<std::string> places_that_override(const shop::terms& terms, const std::string& tax_class) {
+  std::vector<std::string> places;
+  for (const auto& standard : terms.tax_rates) {
+    if (!standard.tax_class.empty() || is_same_percent(standard.percent, "0")) continue;
+    const auto is_own_rate = [&](const shop::tax_rate& rate) {
+      return rate.country == standard.country && rate.region == standard.region &&
+             rate.postal_prefix == standard.postal_prefix && as_code(rate.tax_class) == as_code(tax_class);
+    };
+    if (std::ranges::none_of(terms.tax_rates, is_own_rate))
+      places.push_back(place_name(standard) + " (" + standard.percent + " %)");
+  }
+  return places;
+}
+
 result<desk::tax_warnings> find_tax_warnings(const desk::check_tax_settings&, const runtime::asking& from,
                                              std::string_view tenant, const runtime::projection_view& view) {
   const auto terms = from.known ? find_terms(*from.known, tenant) : nullptr;
@@ -35,16 +57,21 @@ result<desk::tax_warnings> find_tax_warnings(const desk::check_tax_settings&, co
   const auto warn = [&](std::string text) {
     if (found.warnings.size() < tax_warnings_max) found.warnings.push_back(std::move(text));
   };
-  std::set<std::string> classes_seen{""};
+  std::set<std::string> classes_seen{"", as_code(tax_free_class)}, classes_with_rates;
   for (const auto& rate : terms->tax_rates) {
-    classes_seen.insert(as_code(rate.tax_class));
+    classes_with_rates.insert(as_code(rate.tax_class));
     if (!rate.region.empty() && !find_region(rate.country, rate.region))
       warn(rate.country + " has no region '" + rate.region + "', so its rate applies only to addresses with exactly " +
            "this spelling. Use an ISO 3166-2 code or name.");
   }
   const auto check_class = [&](const std::string& tax_class, const std::string& user) {
-    if (classes_seen.insert(as_code(tax_class)).second)
-      warn("The tax class '" + tax_class + "' has no rate, so the standard rate applies. It is used by " + user + ".");
+    if (found.warnings.size() >= tax_warnings_max || !classes_seen.insert(as_code(tax_class)).second) return;
+    if (!classes_with_rates.contains(as_code(tax_class)))
+      return warn("The tax class '" + tax_class + "' has no rate, so the standard rate applies. It is used by " + user +
+                  ".");
+    for (const auto& place : places_that_override(*terms, tax_class))
+      warn("The tax class '" + tax_class + "' has no rate for " + place +
+           ", so the standard rate applies there. It is used by " + user + ".");
   };
   if (!terms->shipping_tax_follows_goods)
     for (const auto& method : terms->shipping) check_class(method.tax_class, "the shipping method " + method.id);

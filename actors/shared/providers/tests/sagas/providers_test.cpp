@@ -2,16 +2,20 @@
 // covers: actors/shared/providers/sagas/reconciliation.cpp actors/shared/processor/calls.cpp
 // covers: actors/shared/providers/sagas/refund_reports.cpp actors/shared/providers/views/failed_refunds.cpp
 // covers: actors/shop/commerce/sagas/pay_out.cpp actors/shop/commerce/rules/orders/refund_reports.cpp
+// covers: actors/shared/providers/views/waiting_refunds.cpp actors/shop/commerce/rules/refunds/wallet_repayments.cpp
+// covers: actors/wallet/rules/withdrawals.cpp actors/wallet/views/time_zone.hpp
 #include "actors/shared/processor/calls.hpp"
 #include "actors/shared/processor/contracts/dispute.hpp"
 #include "actors/shared/providers/contracts/differences.hpp"
 #include "actors/shared/providers/contracts/errands.hpp"
 #include "actors/shared/providers/contracts/failed_refunds.hpp"
+#include "actors/shared/providers/contracts/movements.hpp"
 #include "actors/shop/commerce/commerce.hpp"
 #include "actors/shop/commerce/contracts/cart.hpp"
 #include "actors/shop/commerce/contracts/order.hpp"
 #include "actors/shop/commerce/contracts/payment.hpp"
 #include "actors/shop/commerce/contracts/product.hpp"
+#include "actors/shop/commerce/contracts/shop.hpp"
 #include "actors/wallet/tests/sagas/hand_run_market.hpp"
 
 namespace bv::providers {
@@ -122,6 +126,72 @@ TEST_CASE("wallet: a refund waits until the shop has the money, for a week if ne
   here.advance(5min);
   here.rest();
   CHECK(here.balance_of("ada") == 40'00);
+}
+
+TEST_CASE("wallet: after a settlement, a refund is pending and listed until staff fund the shop's account") {
+  shop here;
+  here.buy("o-1", provider::wallet);
+  here.tell<payments::account::contract>("shop@USD", payments::account::settle{"s-1"}, "client-shop");
+  here.rest();
+  SUBCASE("a refund") { here.tell<payment::contract>("o-1", payment::make_refund{"r-1"}, "clerk"); }
+  SUBCASE("a cancellation") { here.tell<order::contract>("o-1", order::request_cancellation{}, "ada"); }
+  here.rest();
+  here.advance(72h);
+  const auto status = [&] { return here.look<payment::contract>("o-1").refunds.front().status; };
+  const auto waiting = [&] {
+    return here.answer<movements::waiting_refund_page>(movements::list_waiting_refunds{}).items;
+  };
+  CHECK(status() == payment::refund_status::pending);
+  REQUIRE(waiting().size() == 1);
+  CHECK(waiting().front().cause == movements::waiting_cause::shop_account_too_low);
+  CHECK(waiting().front().order_id == "o-1");
+
+  here.open_wallet("clerk", 25'00);
+  here.tell<payments::account::contract>("clerk", payments::account::transfer{"t-1", "shop@USD", {25'00, "USD"}});
+  here.rest();
+  here.advance(5min);
+  here.rest();
+  CHECK(here.balance_of("ada") == 40'00);
+  CHECK(status() == payment::refund_status::paid);
+  CHECK(waiting().empty());
+}
+
+TEST_CASE("top-up: a chargeback overdraws a wallet that has spent the money, and a win restores it") {
+  shop here;
+  here.open_wallet("bob", 0);
+  here.tell<payments::intent::contract>("t-1", payments::intent::top_up{{50'00, "USD"}}, "bob");
+  here.rest();
+  here.buy("o-1", provider::wallet, "bob");
+  here.tell<dispute::contract>("dp-1", dispute::open{.payment_id = "t-1", .amount = {50'00, "USD"}, .top_up = true});
+  here.rest();
+  CHECK(here.balance_of("bob") == -25'00);
+  here.buy("o-2", provider::wallet, "bob");
+  CHECK(here.look<payment::contract>("o-2").reason == "insufficient_funds");
+  here.tell<dispute::contract>("dp-1", dispute::close{.payment_id = "t-1", .amount = {50'00, "USD"}, .top_up = true});
+  here.rest();
+  CHECK(here.balance_of("bob") == 25'00);
+  CHECK(here.notes.empty());
+}
+
+TEST_CASE("wallet: an account's days are those of the shop's time zone") {
+  shop here;
+  const auto days = [&] {
+    return here.answer<payments::statement::day_page>(payments::statement::daily_totals{"ada"});
+  };
+  const auto now = here.time.now();
+  const auto next_utc_day = timestamp{now.ns - now.ns % duration(24h).count()} + 24h;
+  here.advance(next_utc_day + 22h - now);
+  here.buy("o-1", provider::wallet);
+  here.advance(90min);
+  here.tell<payment::contract>("o-1", payment::make_refund{"r-1"}, "clerk");
+  here.rest();
+  CHECK(days().items.front().day == next_utc_day);
+  CHECK(days().items.front().sent == 25'00);
+  here.tell<commerce::shop::contract>("main",
+                                      commerce::shop::terms{.seller = {"Shop", "Street", "NG", "", "Africa/Lagos"}});
+  CHECK(days().items.front().day == next_utc_day + 23h);
+  CHECK(days().items.front().sent == 0);
+  CHECK(days().items.front().received == 25'00);
 }
 
 TEST_CASE("wallet: a refund is paid once, wherever an outage of two months interrupts it") {

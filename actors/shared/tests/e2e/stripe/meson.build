@@ -6,6 +6,7 @@ test('stripe operations', python, env: e2e_environment, depends: [stripe_modules
 test('stripe checkout', python, args: files('checkout_test.py'), kwargs: e2e_test, suite: ['e2e', 'app/shop'], timeout: 300)
 test('stripe load', python, args: files('load_test.py'), kwargs: e2e_test, suite: ['e2e', 'answers', 'app/shop'], timeout: 900)
 test('stripe shop', python, args: files('stripe_shop_test.py'), kwargs: e2e_test, suite: ['e2e', 'app/shop'], timeout: 300)
+test('stripe movements', python, args: files('movements_test.py'), kwargs: e2e_test, suite: ['e2e', 'app/shop', 'app/wallet'], timeout: 300)
 test('stripe refunds', python, args: files('stripe_refunds_test.py'), kwargs: e2e_test, suite: ['e2e', 'app/shop'], timeout: 300)
 foreach name, nodes : {'one node': '1', 'three nodes': '3'}
   test('checkout kills on ' + name, python, args: [files('checkout_kill_rounds.py'), '--nodes', nodes], kwargs: e2e_test,

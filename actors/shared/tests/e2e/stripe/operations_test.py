@@ -75,9 +75,18 @@ class operations_test(unittest.TestCase):
         self.assertEqual([self.ask("reverse"), self.restarted().ask("authorize")], ["ok", "conflict payment_declined"])
         self.assertEqual(self.stripe.money_of("o-1"), (0, 0, 0))
 
-    def test_a_failure_that_stripe_keeps_under_the_key_does_not_hold_up_the_reversal(self) -> None:
+    def test_a_failure_that_stripe_keeps_under_the_key_holds_up_nothing(self) -> None:
+        for fault in (double.BROKEN, double.HALF_DONE):
+            payment = fault.replace(" ", "-")
+            self.stripe.fail_once("POST /v1/payment_intents", fault)
+            self.assertEqual([self.ask("authorize", payment=payment) for _ in range(2)], ["unavailable provider_failed", "ok"])
+            self.assertEqual((len(self.stripe.intents_of(payment)), self.restarted().ask("capture", payment=payment)), (1, "ok"))
+            self.stripe.fail_once("POST /v1/refunds", fault)
+            self.assertEqual([self.ask("refund", 300, "r-1", payment) for _ in range(3)], ["unavailable provider_failed", "ok", "ok"])
+            self.assertEqual(self.stripe.money_of(payment), (0, 2500, 300))
         self.stripe.fail_once("POST /v1/payment_intents", double.BROKEN)
-        self.assertEqual([self.ask("authorize"), self.ask("authorize"), self.ask("reverse")], ["unavailable provider_failed"] * 2 + ["ok"])
+        self.assertEqual([self.ask("authorize"), self.ask("reverse"), self.ask("authorize")],
+                         ["unavailable provider_failed", "ok", "conflict payment_declined"])
 
     def test_what_was_declined_stays_so(self) -> None:
         for card in ("pm_card_chargeDeclined", "pm_card_authenticationRequired", "pm_unknown"):
@@ -156,6 +165,15 @@ class operations_test(unittest.TestCase):
         self.stripe.fail_once("POST /v1/checkout/sessions", double.HALF_DONE)
         self.assertEqual([self.ask("openPage", word=word), self.ask("reverse", word=word)], ["unavailable provider_failed", "ok"])
         self.assertEqual([page["status"] for page in self.stripe.account.all("checkout.session")], ["expired"])
+
+    def test_a_page_that_replaces_a_failed_one_is_paid_and_reversed(self) -> None:
+        word = f"page:{int(time.time()) + 3600}:"
+        self.stripe.fail_once("POST /v1/checkout/sessions", double.HALF_DONE)
+        self.assertEqual([self.ask("openPage", word=word).split()[0] for _ in range(2)], ["unavailable", "ok"])
+        unknown, published = self.stripe.account.all("checkout.session")
+        self.stripe.account.enter_card(published, GOOD_CARD)
+        self.assertEqual(self.restarted().ask("reverse", word=word), "ok")
+        self.assertEqual((unknown["status"], self.stripe.money_of("o-1")), ("expired", (0, 0, 0)))
 
     def test_a_hold_that_was_cancelled_at_stripe_is_not_captured(self) -> None:
         self.assertEqual(self.ask("authorize"), "ok")

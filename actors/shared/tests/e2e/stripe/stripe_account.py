@@ -13,7 +13,7 @@ CARDS = {"pm_card_visa": None, "pm_card_chargeDeclined": ("card_declined", "gene
          "pm_card_chargeDeclinedStolenCard": ("card_declined", "stolen_card"),
          "pm_card_authenticationRequired": ("authentication_required", "authentication_not_handled")}
 THREE_DECIMALS = {"bhd", "jod", "kwd", "omr", "tnd"}
-DISPUTE_FEE = 1500
+DISPUTE_FEE, PAYMENT_FEE = 1500, 103
 
 
 class Refused(Exception):
@@ -37,6 +37,7 @@ class Account:
         self.searchable: set[str] = set()  # the search trails: it knows what was there when the test said so
         self.numbers = itertools.count(1)
         self.new_refund_status = "succeeded"
+        self.key_reads_balance = True
 
     def make(self, prefix: str, kind: str, **fields: Any) -> Object:
         made = {"id": f"{prefix}_{next(self.numbers)}", "object": kind, "created": int(time.time()), **fields}
@@ -56,11 +57,16 @@ class Account:
         form = {name: value for name, value in form.items() if not name.startswith("expand[")}
         told = dict(self.route(method, path.split("/")[2:], form))
         for field in expand:
-            if field.startswith("data."):
-                told["data"] = [{**one, field[5:]: self.objects.get(one[field[5:]])} for one in told["data"]]
-            else:
-                told[field] = self.objects.get(told[field])
+            told = self.expanded(told, field.split("."))
         return told
+
+    def expanded(self, thing: Object, path: list[str]) -> Object:
+        if path[0] == "balance_transaction" and not self.key_reads_balance:
+            raise Refused(403, None)
+        if path[0] == "data":
+            return {**thing, "data": [self.expanded(one, path[1:]) for one in thing["data"]]}
+        member = self.objects.get(thing[path[0]])
+        return {**thing, path[0]: self.expanded(member, path[1:]) if member and path[1:] else member}
 
     def route(self, method: str, path: list[str], form: Form) -> Object:
         match method, path:
@@ -123,7 +129,7 @@ class Account:
             raise Refused(400, "resource_missing")
         if why := CARDS[form["payment_method"]]:
             raise Refused(402, why[0], "card_error", decline_code=why[1])
-        charge = self.make("ch", "charge", amount_refunded=0, disputed=False)
+        charge = self.make("ch", "charge", amount_refunded=0, disputed=False, balance_transaction=None)
         intent.update(status="requires_capture", amount_capturable=intent["amount"], latest_charge=charge["id"])
         return intent if intent["capture_method"] == "manual" else self.capture(intent, {})
 
@@ -134,6 +140,8 @@ class Account:
         if amount > intent["amount_capturable"]:
             raise Refused(400, "amount_too_large")
         intent.update(status="succeeded", amount_capturable=0, amount_received=amount)
+        self.objects[intent["latest_charge"]]["balance_transaction"] = self.make(
+            "txn", "balance_transaction", amount=amount, fee=PAYMENT_FEE, net=amount - PAYMENT_FEE, type="charge", currency=intent["currency"])["id"]
         return intent
 
     def cancel(self, intent: Object, form: Form) -> Object:

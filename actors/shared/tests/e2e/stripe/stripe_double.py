@@ -141,6 +141,7 @@ class Handler(BaseHTTPRequestHandler):
     protocol_version = "HTTP/1.1"
     disable_nagle_algorithm = True
     server: Stripe
+    is_replay = False
 
     def log_message(self, format: str, *args: Any) -> None:
         pass
@@ -159,6 +160,7 @@ class Handler(BaseHTTPRequestHandler):
         if self.headers["Stripe-Version"] != VERSION or (body and self.headers["Content-Type"] != "application/x-www-form-urlencoded"):
             return self.send(400, json.dumps(Refused(400, None).body))
         with self.server.lock:
+            self.is_replay = self.headers["Idempotency-Key"] in self.server.kept
             fault = BUSY if self.server.is_over_the_limit() else self.server.fault_of(request)
             if fault in (BUSY, DOWN):
                 status, text = (429, json.dumps(Refused(429, "rate_limit").body)) if fault == BUSY else (502, "<html>Bad Gateway</html>")
@@ -182,6 +184,8 @@ class Handler(BaseHTTPRequestHandler):
         self.send_header("Content-Type", media_type)
         self.send_header("Content-Length", str(len(text.encode())))
         self.send_header("Request-Id", f"req_{next(self.server.request_numbers)}")
+        if self.is_replay:
+            self.send_header("Idempotent-Replayed", "true")
         if location:
             self.send_header("Location", location)
         self.end_headers()

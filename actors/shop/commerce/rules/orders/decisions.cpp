@@ -7,6 +7,7 @@
 
 #include "actors/shared/processor/charge_back.hpp"
 #include "actors/shop/commerce/rules/orders/refund_parts.hpp"
+#include "actors/shop/commerce/rules/orders/replacements.hpp"
 
 namespace bv::commerce::order {
 namespace {
@@ -56,6 +57,19 @@ std::optional<refund_recorded> refund_of_zero(state now, const grant& granted, c
   if (parts.empty()) return {};
   const money left{now.total.minor - (now.refunded ? now.refunded->minor : 0), now.total.currency};
   return refund_recorded{granted.refund_id, {0, now.total.currency}, reason, at, left, std::move(parts), false};
+}
+
+/// The refund has paid for the goods that came back, so their replacements do not ship. Returns those.
+unit_list withdraw_unsent_replacements(unfolding& next, timestamp at) {
+  unit_list withdrawn;
+  for (auto request : decltype(next.now.returns)(next.now.returns)) {
+    if (request.status != return_status::to_send) continue;
+    add(withdrawn, request.exchange_for);
+    request.status = return_status::received;
+    if (request.swaps.empty()) request.swaps.push_back({request.lines, request.exchange_for, 1});
+    next.happened(return_changed{std::move(request), at});
+  }
+  return withdrawn;
 }
 
 }  // namespace
@@ -109,6 +123,7 @@ decision settle(unfolding next, unit_list back, const std::string& reason, const
     add(back, now.to_send);
     next.happened(refunded{now.refunded.value_or(now.total), reason, about.now, is_unsent(now)});
   }
+  if (now.status == status::refunded) add(back, withdraw_unsent_replacements(next, about.now));
   if (!back.empty()) next.happened(goods_returned{fresh_id("return-", about), std::move(back), about.now});
   if (now.status == status::paid && !now.parcels.empty() && now.to_send.empty())
     next.happened(shipped{now.parcels.back().tracking_code, about.now});
@@ -117,7 +132,8 @@ decision settle(unfolding next, unit_list back, const std::string& reason, const
 
 unit_list back_with(const state& now, const grant& granted) {
   if (granted.unsent || is_unsent(now)) return within(rest_of(now, now.restocked), granted.lines);
-  return granted.restock ? within(less(rest_of(now, now.restocked), now.to_send), granted.lines) : unit_list{};
+  if (!granted.restock) return {};
+  return within(less(not_restocked(now), now.to_send), physical_units(granted.lines, granted.replacements));
 }
 
 decision give(unfolding next, grant granted, const std::string& reason, const runtime::context& about) {

@@ -26,6 +26,8 @@ void finish(state& now, status to, const std::string& reason, timestamp at) {
 
 void use_up(state& now, const grant& granted) {
   add(now.returned, granted.lines);
+  now.returned_replacements.insert(now.returned_replacements.end(), granted.replacements.begin(),
+                                   granted.replacements.end());
   now.withheld_minor += granted.withheld_minor;
   if (!granted.refund_id.empty()) now.shortfall_minor = granted.shortfall_minor;  // an exchange leaves it as it is
   if (granted.unsent) now.to_send = less(now.to_send, granted.lines);
@@ -96,6 +98,7 @@ void apply(state& now, const dispute_noted& fact) {
 }
 void apply(state& now, const invoice_due&) { now.invoiced = true; }
 void apply(state&, const customer_due&) {}
+void apply(state& now, const texts_retained& fact) { now.retained_texts = fact.texts; }
 
 }  // namespace
 

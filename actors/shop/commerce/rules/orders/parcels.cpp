@@ -30,6 +30,16 @@ result<unit_list> content_of(const state& now, const send_parcel& wish) {
   return content;
 }
 
+/// Whether nothing has shipped, and all that remains after the cancellation needs no shipping.
+bool leaves_nothing_to_ship(const state& now, const unit_list& cancelled) {
+  if (!is_unsent(now) || !now.particulars) return false;
+  const auto rest = less(in_the_house(now), cancelled);
+  const auto needs_none = [&](const units& item) {
+    return now.particulars->bill.lines.find(item.sku)->without_shipping;
+  };
+  return !rest.empty() && std::ranges::all_of(rest, needs_none);
+}
+
 }  // namespace
 
 decision on(const state& now, const ship& wish, const runtime::context& about) {
@@ -58,8 +68,10 @@ decision on(const state& now, const cancel_lines& wish, const runtime::context& 
   BV_TRY(require_no_request(now));
   BV_TRY(require_no_dispute(now));
   BV_TRY(require_units(in_the_house(now), wish.lines, "have not shipped"));
-  auto granted = grant_for(now, wish.lines, fresh_id(refund_prefix, about));
-  granted.unsent = true;
+  auto granted = grant_for(now, {.refund_id = fresh_id(refund_prefix, about),
+                                 .lines = wish.lines,
+                                 .unsent = true,
+                                 .shipping = leaves_nothing_to_ship(now, wish.lines)});
   // Nothing more can be charged, so only staff may let the remaining units go for less than their price.
   if (const auto shortfall = shortfall_after(now, granted); shortfall > 0 && about.principal == now.customer)
     return rejected("discount_lost", "without these items the others lose a discount or free shipping and cost " +

@@ -72,8 +72,8 @@ std::vector<refund_part> reclaimed_parts(const state& now, const grant* granted,
   auto stays = changes;
   const auto before = sum_of_parts(changes), room = std::max<std::int64_t>(lines_left_minor + before - minor, 0);
   auto after = std::min(before, room);
-  if (granted && granted->amount && !granted->lines.empty()) {
-    auto dearer = surcharge_for(now, less(kept_units(now), granted->lines)).dearer;
+  if (granted && granted->amount && !given_up_by(*granted).empty()) {
+    auto dearer = surcharge_for(now, less(kept_units(now), given_up_by(*granted))).dearer;
     const auto withheld = std::min({now.withheld_minor + granted->withheld_minor, sum_of_parts(dearer), room});
     // No more can be paid back than the refund contains.
     if (withheld >= 0 && before - withheld <= minor) stays = std::move(dearer), after = withheld;
@@ -122,15 +122,16 @@ std::vector<refund_part> refund_parts(const state& now, std::string_view refund_
     const auto shares = spread(minor, limits);
     for (std::size_t at = 0; at < all.size(); ++at) taken[at] += shares[at], left[at] -= shares[at];
   };
+  const auto given_up = granted ? given_up_by(*granted) : unit_list{};
   if (granted)
     take([&](const std::string& sku, std::int64_t rest) -> std::int64_t {
       if (sku.empty()) return granted->shipping ? rest : 0;
-      const auto* const named = granted->lines.find(sku);
+      const auto* const named = (given_up.empty() ? granted->reduced : given_up).find(sku);
       return named ? paid_for(now, *named) : 0;
     });
   // Units whose whole price was withheld had no refund of their own, so they are credited now.
   if (granted && now.particulars && now.withheld_minor > 0) {
-    const auto kept = less(kept_units(now), granted->lines);
+    const auto kept = less(kept_units(now), given_up);
     take([&](const std::string& sku, std::int64_t rest) {
       return sku.empty() ? 0 : rest - paid_for_kept(now, kept, sku);
     });

@@ -106,7 +106,7 @@ result<std::vector<bill>> bills_for(std::span<const goods> bought, const shop::t
   if (all.front().total.minor > goods_max_minor)
     return common::malformed("price_out_of_range", "the value of the goods exceeds the supported maximum");
   BV_ASSIGN(const auto choices, choices_of(coupons, bought, about));
-  if (terms && to && !terms->shipping.empty()) {
+  if (terms && to && !terms->shipping.empty() && needs_shipping(bought)) {
     BV_ASSIGN(all, with_shipping(all.front(), bought, *terms, *to));
   }
   for (auto& one : all) {
@@ -135,7 +135,8 @@ bill goods_bill(std::span<const goods> bought) {
                        .category = one.category,
                        .total_minor = one.worth_minor(),
                        .sale = one.sale,
-                       .claimed = one.claimed});
+                       .claimed = one.claimed,
+                       .without_shipping = one.without_shipping});
   sum_up(made);
   return made;
 }

@@ -12,7 +12,7 @@
 namespace bv::commerce {
 
 /// What an order of the goods comes to: a bill for each way to ship them there, the cheapest first; or one without
-/// shipping, if the shop ships nothing or no place is named. The goods are of one currency, and `coupons` are codes.
+/// shipping, if nothing is shipped or no place is named. The goods are of one currency, and `coupons` are codes.
 /// `terms` may be null. Errors: those of choices_of(); `not_shipped_there`, `nothing_to_pay`, `price_out_of_range`.
 result<std::vector<bill>> bills_for(std::span<const goods> bought, const shop::terms* terms,
                                     const std::optional<destination>& to, std::span<const std::string> coupons,

@@ -49,8 +49,9 @@ result<goods> offered(const std::string& sku, std::uint32_t quantity, std::strin
                 price_in(row, currency).value_or(row.price)},
                std::move(row.category),
                std::move(row.tax_class),
-               row.weight_grams,
+               row.without_shipping ? 0 : row.weight_grams,
                units_for_sale(row)};
+  wanted.without_shipping = row.without_shipping;
   BV_TRY(apply_sale(wanted, about));
   return wanted;
 }

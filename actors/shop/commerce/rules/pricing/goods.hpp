@@ -1,6 +1,8 @@
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
+#include <span>
 #include <string>
 #include <string_view>
 
@@ -15,9 +17,14 @@ struct goods : line {
   std::int64_t available = 0;
   std::string sale{};    ///< whose price it has
   bool claimed = false;  ///< of that sale's quota
+  bool without_shipping = false;
 
   [[nodiscard]] std::int64_t worth_minor() const { return unit_price.minor * quantity; }
 };
+
+inline bool needs_shipping(std::span<const goods> bought) {
+  return !std::ranges::all_of(bought, &goods::without_shipping);
+}
 
 /// So many units as they are offered now to the owner of the cart that decides: in `currency` if they have a price in it.
 /// Errors: `product_unknown`, `claim_needed`.

@@ -37,6 +37,7 @@ promotion::offer offer_of_rule(const promotion_rule& rule, const std::string& cu
 /// A method that exists only above a minimum value gives way to the cheapest other one that is not free, since a free
 /// one is a pickup.
 std::int64_t shipping_price_for(const carriage& original, std::span<const goods> kept) {
+  if (!needs_shipping(kept)) return original.price_minor;
   const auto& rates = original.fallback_rates;
   const auto* chosen = first_matching_rate(rates, original.method, kept);
   if (!chosen)
@@ -78,7 +79,10 @@ void record_promotion_rules(bill& to_pay, std::span<const goods> bought, const p
 
 std::optional<bill> bill_of_kept_goods(const bill& original, const lines& kept) {
   std::vector<goods> items;
-  for (const auto& line : kept) items.push_back({line, "", "", original.lines.find(line.sku)->grams_each});
+  for (const auto& line : kept) {
+    const auto& billed = *original.lines.find(line.sku);
+    items.emplace_back(goods{line, "", "", billed.grams_each}).without_shipping = billed.without_shipping;
+  }
   auto made = goods_bill(items);
   bool changed = false;
   if (original.shipping) {

@@ -138,19 +138,26 @@ std::vector<local_rate> rates_at(const shop::terms& terms, const destination& to
   return found;
 }
 
-named_rate rate_of_class(std::span<const local_rate> rates, std::string_view tax_class) {
+const shop::tax_rate* find_rate(std::span<const local_rate> rates, std::string_view tax_class) {
   // The place before the class: an island without VAT has none on books either.
   const auto specificity = [&](const local_rate& local) {
     return std::tuple(local.rate->postal_prefix.size(), local.region_rank, !local.rate->tax_class.empty(),
                       local.rate->tax_class == tax_class);
   };
   const auto wanted = as_code(tax_class);
+  const bool takes_standard_rate = !is_tax_free(tax_class);
   const local_rate* best = nullptr;
   for (const auto& local : rates) {
-    const bool applies = local.rate->tax_class.empty() || as_code(local.rate->tax_class) == wanted;
+    const auto& rate_class = local.rate->tax_class;
+    const bool applies = rate_class.empty() ? takes_standard_rate : as_code(rate_class) == wanted;
     if (applies && (!best || specificity(local) > specificity(*best))) best = &local;
   }
-  return best ? named_rate{best->rate->name, best->rate->percent} : named_rate{};
+  return best ? best->rate : nullptr;
+}
+
+named_rate rate_of_class(std::span<const local_rate> rates, std::string_view tax_class) {
+  const auto* const found = find_rate(rates, tax_class);
+  return found ? named_rate{found->name, found->percent} : named_rate{};
 }
 
 }  // namespace
@@ -158,6 +165,16 @@ named_rate rate_of_class(std::span<const local_rate> rates, std::string_view tax
 std::int64_t tax_of(std::int64_t minor, std::string_view percent, bool included) {
   const auto ppm = ppm_of(percent);
   return part_of(minor, ppm, included ? whole_ppm + ppm : whole_ppm);
+}
+
+bool is_same_percent(std::string_view left, std::string_view right) { return ppm_of(left) == ppm_of(right); }
+
+bool is_tax_free(std::string_view tax_class) {
+  return tax_class.size() == tax_free_class.size() && as_code(tax_class) == as_code(tax_free_class);
+}
+
+const shop::tax_rate* tax_rate_at(const shop::terms& terms, const destination& to, std::string_view tax_class) {
+  return find_rate(rates_at(terms, to), tax_class);
 }
 
 result<void> require_tax_region(const shop::terms& terms, const destination& to, const std::string& where) {

@@ -13,6 +13,16 @@ namespace bv::commerce {
 /// The tax in an amount that includes it, or on top of one that does not; a half is rounded up. `percent`: as "8.875".
 std::int64_t tax_of(std::int64_t minor, std::string_view percent, bool included);
 
+/// "19" and "19.0" are the same, and so are "0" and no rate.
+bool is_same_percent(std::string_view left, std::string_view right);
+
+/// Goods of this class are taxed only by rates that name it, never by a standard rate.
+inline constexpr std::string_view tax_free_class = "tax-free";
+bool is_tax_free(std::string_view tax_class);
+
+/// The most specific rate for the destination and the class. It points into `terms`; null if none applies.
+const shop::tax_rate* tax_rate_at(const shop::terms& terms, const destination& to, std::string_view tax_class);
+
 /// Error `address_invalid`, with the context `where`.region: the tax depends on the region, and the destination's is
 /// missing, unknown, or larger than those of the rates.
 result<void> require_tax_region(const shop::terms& terms, const destination& to, const std::string& where);

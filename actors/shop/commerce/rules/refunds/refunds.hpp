@@ -37,6 +37,8 @@ class refund_ledger {
   void retry(const refund& failed);
   void retry_failed();
   void record(const dispute& changed);
+  /// For a wallet payment: marks pending refunds as paid, as far as the reported transfers cover them.
+  void pay_from_repayments();
 
   /// The events, each with the correction that holds after the last one.
   std::vector<event> finish() &&;
@@ -76,6 +78,13 @@ decision refund_remainder(const state& now, const reverse_unpaid& reversal, cons
 decision on(const state& now, const report_refund& report, const runtime::context& ctx);
 decision on(const state& now, const check_refunds& timer, const runtime::context& ctx);
 std::optional<runtime::wake_up_at<command>> next_refund_check(const state& now);
+
+// wallet_repayments.cpp
+bool is_paid_by_wallet(const state& now);
+/// Whether a new refund stays pending until the ledger reports its transfer.
+bool awaits_repayments(const state& now, const runtime::context& ctx);
+decision on(const state& now, const repayment& sent, const runtime::context& ctx);
+void apply(state& now, const repayment_recorded& fact);
 
 // chargebacks.cpp
 decision on(const state& now, const charge_back& lost, const runtime::context& ctx);

@@ -66,9 +66,11 @@ result<void> book_provider_refund(refund_ledger& ledger, const report_refund& re
 decision refund_remainder(const state& now, const reverse& reversal, const runtime::context& ctx) {
   if (now.refunds.find(reversal.refund_id)) return std::vector<event>{};
   refund_ledger ledger(now, ctx.now);
-  const auto initial = tracks_refunds(now, ctx) ? refund_status::paid : refund_status::booked;
+  auto initial = tracks_refunds(now, ctx) ? refund_status::paid : refund_status::booked;
+  if (awaits_repayments(now, ctx)) initial = refund_status::pending;
   if (const auto minor = refundable_minor(now); minor > 0)
     BV_TRY(ledger.book(reversal.refund_id, minor, reversal.reason, initial));
+  ledger.pay_from_repayments();
   ledger.retry_failed();  // the reversal has paid them too, which the next attempt finds out
   return std::move(ledger).finish();
 }
@@ -113,6 +115,7 @@ decision on(const state& now, const check_refunds&, const runtime::context& ctx)
 
 std::optional<runtime::wake_up_at<command>> next_refund_check(const state& now) {
   std::optional<runtime::wake_up_at<command>> earliest;
+  if (is_paid_by_wallet(now)) return earliest;  // the ledger reports by itself
   for (const auto& entry : now.refunds)
     if (entry.status == refund_status::pending && (!earliest || check_due_at(entry) < earliest->at))
       earliest = {check_due_at(entry), check_refunds{}};

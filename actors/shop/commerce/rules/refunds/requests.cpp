@@ -14,6 +14,7 @@ namespace {
 
 result<void> require_other_person(const state& now, const runtime::context& ctx) {
   if (ctx.principal.empty() || ctx.principal != now.customer) return {};
+  if (now.order_id.empty()) return forbidden("payment_yours", "nobody can refund their own payment");
   return forbidden("payment_yours",
                    "nobody can refund their own payment; cancel order " + now.order_id + " or request a refund of it");
 }
@@ -82,7 +83,8 @@ decision on(const state& now, const make_refund& request, const runtime::context
     return rejected("refund_above_captured", to_text(remaining) + " of the captured amount remains, so " +
                                                  to_text(amount) + " cannot be refunded" +
                                                  (failed.minor > 0 ? "; retry the failed refunds instead" : ""));
-  const auto initial = tracks_refunds(now, ctx) ? refund_status::owed : refund_status::booked;
+  auto initial = tracks_refunds(now, ctx) ? refund_status::owed : refund_status::booked;
+  if (awaits_repayments(now, ctx)) initial = refund_status::pending;
   BV_TRY(ledger.book(request.refund_id, amount.minor, request.reason.value_or(""), initial));
   return std::move(ledger).finish();
 }

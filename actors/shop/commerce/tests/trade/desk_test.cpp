@@ -81,9 +81,9 @@ TEST_CASE(
   here.advance(5min);
   const auto days = report(desk::grouping::day).rows;
   REQUIRE(days.size() == 2);
-  CHECK(days[0] ==
-        desk::figures{common::day_text(today), "USD", 1, 3, 31'01, 3'10, 4'12, 5'00, 0, 0, total, false, total - 5'00});
-  CHECK(days[1] == desk::figures{days[1].key, "USD", 0, 0, 0, 0, 0, 0, 9'63, 63, -9'63, true, -9'00});
+  CHECK(days[0] == desk::figures{common::day_text(today), "USD", 1, 3, 31'01, 3'10, 4'12, 5'00, 0, 0, total, false,
+                                 total - 5'00, 0, 3});
+  CHECK(days[1] == desk::figures{days[1].key, "USD", 0, 0, 0, 0, 0, 0, 9'63, 63, -9'63, true, -9'00, 1, -1});
   for (const auto& [by, keys] : {std::pair(desk::grouping::product, ids{"(shipping)", "BOOK", "MUG"}),
                                  {desk::grouping::category, {"(shipping)", "Books", "Kitchen > Mugs"}},
                                  {desk::grouping::channel, {"web"}}}) {

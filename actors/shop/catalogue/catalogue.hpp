@@ -12,6 +12,7 @@ bv::domain domain();
 std::unique_ptr<runtime::query_handler> make_search_catalogue(common::view_handle listings);
 
 sagas::definition enter_batch();
+sagas::definition set_stock_of_batch();
 sagas::reaction start_batch();
 
 }  // namespace bv::catalogue

@@ -11,6 +11,7 @@ bv::domain domain() {
       .view(make_picture_view(), {make_get_picture_file})
       .view(make_import_faults(), {make_list_import_faults, make_download_import_picture})
       .saga(enter_batch())
+      .saga(set_stock_of_batch())
       .reaction(start_batch());
 }
 

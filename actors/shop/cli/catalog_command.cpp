@@ -16,6 +16,7 @@ void add_import(CLI::App& catalog, subcommand_registry& registry) {
       [asked](rpc::node_client& node, const client_manner& how) { return run_catalog_import(node, *asked, how); });
   made->add_option("file", asked->file, "The file to import")->required();
   made->add_flag("--dry-run", asked->dry_run, "List what is wrong, and change nothing");
+  made->add_flag("--stock", asked->stock, "Set the available units of existing products, and change nothing else");
   made->add_flag("--fetch-pictures", asked->fetch_pictures,
                  "Download the pictures that a Shopify or WooCommerce export links to");
   made->add_option("--locale", asked->locale, "Locale for numbers, dates and encoding, such as de, ja or en-US");

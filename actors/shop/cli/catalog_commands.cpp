@@ -52,10 +52,18 @@ struct entity_at {
   result<typename Contract::state_type> look() const { return fetch_state<Contract>(node, how, key.id()); }
 };
 
+bool is_temporary(const error& why) {
+  return why.kind == error_kind::timeout || why.kind == error_kind::unavailable || why.kind == error_kind::overloaded;
+}
+
 template <class Page, class Query, class See>
 result<void> each_item(rpc::node_client& node, Query query, const client_manner& how, See see) {
   do {
-    BV_ASSIGN(auto page, send_query<Page>(node, how, query));
+    constexpr int attempts_max = 5;
+    auto response = send_query<Page>(node, how, query);
+    for (int attempt = 1; attempt < attempts_max && !response && is_temporary(response.error()); ++attempt)
+      response = send_query<Page>(node, how, query);
+    BV_ASSIGN(auto page, std::move(response));
     for (auto& one : page.items) BV_TRY(see(one));
     query.cursor = page.next_cursor;
   } while (query.cursor);
@@ -73,6 +81,7 @@ result<product_import::begin> settings_of(const catalog_import_options& what, by
       if_said(what.encoding), if_said(what.currency),
       if_said(what.time_zone)};
   file.pictures = what.fetch_pictures;
+  file.stock = what.stock;
   file.headings.emplace();
   for (const auto& one : what.columns) {
     const auto equals = one.rfind('=');
@@ -99,7 +108,8 @@ class import_run {
       if (now.status == product_import::status::done) continue;
       sent_bytes_ = now.received_bytes;
       if (sent_bytes_ > 0) how_.remark("resuming import " + id() + " at byte " + std::to_string(sent_bytes_));
-      return import_.ask(file).map([](const auto&) {});
+      const auto start = file.stock ? product_import::command(product_import::begin_stock{file}) : file;
+      return import_.ask(start).map([](const auto&) {});
     }
     return failure(error_kind::conflict, "import_exists", "this file has been imported too many times");
   }
@@ -242,21 +252,35 @@ result<picture_counts> fetch_pictures(rpc::node_client& node, const import_run& 
   return counts;
 }
 
+result<void> write_report(rpc::node_client& node, const std::string& id, const product_import::counts& counts,
+                          const std::string& file, const client_manner& how) {
+  using catalogue::import_faults::fault_page, catalogue::import_faults::list_import_faults;
+  const auto write_all = [&](bool adjustments, const auto& write) {
+    return each_item<fault_page>(node, list_import_faults{.import_id = id, .limit = 1'000, .adjustments = adjustments},
+                                 how, [&](const auto& note) { return write(file, note, how), result<void>(); });
+  };
+  if (counts.adjustments) BV_TRY(write_all(true, write_adjustment));
+  return counts.faulty > 0 ? write_all(false, write_fault) : result<void>();
+}
+
 void write_counts(const std::string& id, const product_import::state& done,
                   const std::optional<picture_counts>& pictures, const client_manner& how) {
   const auto& of = done.counts;
   const bool dry_run = done.file.dry_run;
   boost::json::object json{{"import", id},          {"dryRun", dry_run},         {"created", of.created},
                            {"changed", of.changed}, {"unchanged", of.unchanged}, {"faulty", of.faulty}};
-  if (done.source) {
-    json["source"] = *done.source;
+  if (done.file.stock) json["counted"] = of.counted;
+  if (done.source || of.adjustments) {
+    if (done.source) json["source"] = *done.source;
     auto& by_code = json["adjustments"].emplace_object();
     std::string summary;
     for (const auto& [code, count] : of.adjustments.value_or(std::vector<product_import::tally>{})) {
       by_code[code] = count;
       summary += (summary.empty() ? "; adjustments: " : ", ") + std::to_string(count) + " " + code;
     }
-    if (!how.on.json) write_line({}, "read as a " + *done.source + " export" + summary, how);
+    if (!how.on.json)
+      write_line({}, "read as " + (done.source ? "a " + *done.source + " export" : "the shop's own format") + summary,
+                 how);
   }
   if (pictures) {
     json["picturesFetched"] = pictures->fetched;
@@ -267,7 +291,8 @@ void write_counts(const std::string& id, const product_import::state& done,
           how);
   }
   write_line(json,
-             std::to_string(of.created) + " created, " + std::to_string(of.changed) + " changed, " +
+             (done.file.stock ? std::to_string(of.counted) + " stock counts set, "
+                              : std::to_string(of.created) + " created, " + std::to_string(of.changed) + " changed, ") +
                  std::to_string(of.unchanged) + " unchanged, " + std::to_string(of.faulty) + " faulty" +
                  (dry_run ? "; a dry run: nothing was done" : ""),
              how);
@@ -288,25 +313,15 @@ result<void> run_catalog_import(rpc::node_client& node, const catalog_import_opt
   }));
   BV_ASSIGN(const auto done, run.wait_for_end());
   const auto& counts = done.counts;
-  if (counts.adjustments)
-    BV_TRY(each_item<catalogue::import_faults::fault_page>(
-        node, catalogue::import_faults::list_import_faults{.import_id = run.id(), .limit = 1'000, .adjustments = true},
-        how, [&](const auto& adjustment) -> result<void> {
-          write_adjustment(what.file, adjustment, how);
-          return {};
-        }));
-  if (counts.faulty > 0)
-    BV_TRY(each_item<catalogue::import_faults::fault_page>(
-        node, catalogue::import_faults::list_import_faults{run.id(), 1'000}, how,
-        [&](const auto& fault) -> result<void> {
-          write_fault(what.file, fault, how);
-          return {};
-        }));
+  const auto reported = write_report(node, run.id(), counts, what.file, how);
   std::optional<picture_counts> pictures;
   if (what.fetch_pictures && !what.dry_run) {
     BV_ASSIGN(pictures, fetch_pictures(node, run, what.file, how));
   }
   write_counts(run.id(), done, pictures, how);
+  if (!reported)
+    how.remark("warning: the import is complete, but its list of faults and adjustments could not be read (" +
+               reported.error().code + "); get it from /api/catalog/imports/" + run.id() + "/faults");
   if (counts.faulty == 0 && pictures && pictures->failed > 0)
     return failure(error_kind::unavailable, "download_failed",
                    "some pictures are missing; run the same command again to retry them", what.file);

@@ -11,6 +11,7 @@ struct catalog_import_options {
   bool dry_run = false;
   std::string locale, encoding, currency, time_zone;  ///< empty: not said
   std::vector<std::string> columns;                   ///< HEADING=COLUMN
+  bool stock = false;
   bool fetch_pictures = false;
 };
 

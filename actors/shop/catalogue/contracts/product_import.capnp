@@ -37,7 +37,10 @@ struct Begin {
   timeZone @6 :Text $Bv.optional $Bv.maxLength(40) $Bv.example("\"Europe/Berlin\"") $Bv.doc("Time zone for dates without an offset.");
   headings @7 :List(Heading) $Bv.optional $Bv.maxLength(300) $Bv.doc("Maps non-standard headings in the file to columns. Without any, Shopify and WooCommerce exports are detected.");
   pictures @8 :Bool $Bv.doc("Gives products the pictures that a Shopify or WooCommerce export links to. Fetch them with DownloadImportPicture.");
+  stock @9 :Bool $Bv.doc("The import sets the available units of existing products, and changes nothing else. Only beginStock starts one.");
 }
+
+struct BeginStock { file @0 :Begin; }
 
 struct Tally {
   code @0 :Text;
@@ -50,6 +53,7 @@ struct Counts {
   unchanged @2 :UInt32;
   faulty @3 :UInt32;
   adjustments @4 :List(Tally) $Bv.optional $Bv.doc("The number of adjustments of each kind, by code.");
+  counted @5 :UInt32 $Bv.doc("In a stock import: the products whose stock changed.");
 }
 
 struct PictureLink {
@@ -92,7 +96,7 @@ struct Place $Bv.doc("Parser state between two chunks.") {
   linesRead @3 :UInt32;
   separator @4 :Text $Bv.doc("Empty until the header is found.");
   headings @5 :List(Text);
-  source @6 :Text $Bv.doc("Shopify or WooCommerce; empty for the native columns.");
+  source @6 :Text $Bv.doc("Shopify, Shopify inventory or WooCommerce; empty for the native columns.");
   assumedCurrency @7 :Text $Bv.doc("The currency of an export for which none was given.");
   ignoredColumns @8 :List(UInt32) $Bv.doc("Columns that have been reported as ignored.");
   product @9 :Parent $Bv.optional $Bv.doc("The Shopify product whose rows are being read.");
@@ -144,6 +148,10 @@ struct Command {
         $Bv.rejects([.importUnknown, .offsetWrong, .chunkTooLarge, .importBusy, .fileUnreadable])
         $Bv.route(method = "POST", path = "/api/catalog/imports/{id}/chunks");
     settle @2 :Settle $Bv.internal $Bv.doc("Sent by a batch's saga when all its products have responded.");
+    beginStock @3 :BeginStock $Bv.scope("inventory:write")
+        $Bv.doc("As begin, for a file that sets the available units of existing products.")
+        $Bv.rejects([.importExists, .settingInvalid])
+        $Bv.route(method = "PUT", path = "/api/catalog/stock-imports/{id}", location = "/api/catalog/imports/{id}");
   }
 }
 
@@ -177,6 +185,7 @@ struct BatchMade $Bv.doc("A batch of valid lines to import. Starts the import sa
   firstLine @1 :UInt32;
   lastLine @2 :UInt32;
   lines @3 :List(Line);
+  stock @4 :Bool;
 }
 struct BatchSettled {
   firstLine @0 :UInt32;

@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <bitvelocity/aggregate.hpp>
 #include <bitvelocity/toolkit/encoding.hpp>
+#include <bitvelocity/toolkit/rules.hpp>
 #include <bitvelocity/toolkit/strings.hpp>
 #include <set>
 
@@ -74,7 +75,8 @@ class judge {
   void take(sheets::line_read read) {
     auto sku = read.row.entry.sku;
     if (read.has_product) {
-      auto good = read.fault ? failure(*read.fault) : judged(read);
+      if (now_.file.stock) read.adjustments.clear();  // they concern the product
+      auto good = read.fault ? failure(*read.fault) : now_.file.stock ? judged_count(read) : judged(read);
       if (!good) {
         const auto why = in_plain_words(std::move(good).error());
         ++counts_.faulty;
@@ -85,9 +87,10 @@ class judge {
         });
       } else {
         sku = good->entry.sku;
-        if (!now_.file.dry_run) add_to_batch(read, *std::move(good));
+        if (!now_.file.dry_run && !good->product_id.empty()) add_to_batch(read, *std::move(good));
       }
     }
+    if (now_.file.stock && !read.has_product) return;
     for (auto& adjustment : read.adjustments) {
       adjustment.sku = sku;
       count_adjustment(adjustment.code);
@@ -127,7 +130,7 @@ class judge {
 
   void add_to_batch(const sheets::line_read& read, line good) {
     if (batches_.empty() || batches_.back().lines.size() == batch_lines_max || batch_bytes_ >= batch_bytes_max) {
-      batches_.push_back({std::string(about_.self.id()), read.number, read.number, {}});
+      batches_.push_back({std::string(about_.self.id()), read.number, read.number, {}, now_.file.stock});
       batch_bytes_ = 0;
     }
     auto& lines = batches_.back().lines;
@@ -172,6 +175,12 @@ class judge {
   result<void> compare_with_shop(sheets::line_read& read, const product::state& known) const {
     auto& entry = read.row.entry;
     if (known.id.empty()) {
+      if (read.exported->lacks_parent) read.row.draft = true;  // its parent may be private
+      if (read.exported->lacks_name) {
+        entry.name = entry.sku;
+        read.row.draft = true;
+        read.adjustments.push_back({read.number, "", "", "made_draft", "imported as a draft, because it has no name"});
+      }
       if (entry.category) return {};
       entry.category = "Uncategorized";
       read.adjustments.push_back({read.number, "", "", "category_missing", "gets the category Uncategorized"});
@@ -180,20 +189,45 @@ class judge {
     if (!at_.assumed_currency.empty() && known.price.currency != at_.assumed_currency)
       return failure(error_kind::invalid, "currency_missing",
                      "the product is priced in " + known.price.currency + ": specify the currency of the file");
-    const auto stock = commerce::find_stock(about_, entry.sku).value_or(commerce::stock_view::stock_row{});
-    const bool untracked = entry.tracking == "untracked";
-    if (untracked != stock.untracked ||
-        (!untracked && read.exported->has_count && stock.available != entry.initial_stock))
-      read.adjustments.push_back({read.number, "", "", "stock_kept",
-                                  "an import does not change the stock of an existing product, which is " +
-                                      (stock.untracked ? "untracked" : std::to_string(stock.available))});
     return {};
+  }
+
+  void report_kept_stock(sheets::line_read& read) const {
+    const auto& entry = read.row.entry;
+    const auto stock = commerce::find_stock(about_, entry.sku).value_or(commerce::stock_view::stock_row{});
+    const bool untracked = read.exported || entry.tracking ? entry.tracking == "untracked" : stock.untracked;
+    if (untracked != stock.untracked || (!untracked && read.row.has_count && stock.available != entry.initial_stock))
+      read.adjustments.push_back({read.number, "", "", "stock_kept",
+                                  "only a stock import changes the stock of an existing product, which is " +
+                                      (stock.untracked ? "untracked" : std::to_string(stock.available))});
+  }
+
+  /// For a stock import. The line has no product ID if there is nothing to change.
+  result<line> judged_count(sheets::line_read& read) {
+    if (read.exported) BV_TRY(choose_sku(read));
+    const auto& entry = read.row.entry;
+    const auto stock = commerce::find_stock(about_, entry.sku);
+    if (!stock || !stock->on_sale)
+      return failure(error_kind::invalid, "product_unknown", "the catalogue has no such SKU; import the product first",
+                     "sku");
+    if (!mark_read(entry.sku)) return failure(error_kind::invalid, "sku_twice", "an earlier line has this SKU", "sku");
+    line made{{}, {.sku = entry.sku, .initial_stock = entry.initial_stock}};
+    BV_TRY(validate(made.entry));
+    if (!read.row.has_count || stock->untracked) {
+      read.adjustments.push_back({read.number, "", "", "stock_kept",
+                                  stock->untracked ? "the product's stock is untracked" : "the line has no quantity"});
+    } else {
+      made.product_id = stock->product_id;
+    }
+    ++(!made.product_id.empty() && stock->available != entry.initial_stock ? counts_.counted : counts_.unchanged);
+    return made;
   }
 
   result<line> judged(sheets::line_read& read) {
     if (read.exported) BV_TRY(choose_sku(read));
     const auto [id, known] = product_of(read.row.entry.sku, about_);
     if (read.exported) BV_TRY(compare_with_shop(read, known));
+    if (!known.id.empty()) report_kept_stock(read);
     BV_TRY(check_entry(read.row.entry, known));
     if (!mark_read(read.row.entry.sku))
       return failure(error_kind::invalid, "sku_twice", "an earlier line has this SKU", "sku");
@@ -242,11 +276,24 @@ result<void> check_chunk(const state& now, const append& chunk) {
   return {};
 }
 
-decision on(const state& now, const begin& file, const runtime::context&) {
+decision begin_import(const state& now, const begin& file) {
   if (now.status != status::none && file == now.file) return std::vector<event>{};
   if (now.status != status::none) return rejected("import_exists", "another import already has this id");
   BV_TRY(sheets::check_settings(file));
   return std::vector<event>{begun{file}};
+}
+
+decision on(const state& now, const begin& file, const runtime::context&) {
+  if (file.stock) return malformed("setting_invalid", "a stock import needs inventory:write; use beginStock", "stock");
+  return begin_import(now, file);
+}
+
+decision on(const state& now, const begin_stock& cmd, const runtime::context& ctx) {
+  BV_TRY(common::require_feature_level(ctx, runtime::level_after_0_3));
+  auto file = cmd.file;
+  file.stock = true;
+  file.pictures = false;
+  return begin_import(now, file);
 }
 
 decision on(const state& now, const append& chunk, const runtime::context& about) {

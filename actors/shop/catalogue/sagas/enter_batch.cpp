@@ -5,6 +5,7 @@
 
 #include "actors/shop/catalogue/catalogue.hpp"
 #include "actors/shop/catalogue/contracts/product_import.hpp"
+#include "actors/shop/commerce/contracts/inventory.hpp"
 
 namespace bv::catalogue {
 namespace {
@@ -12,6 +13,7 @@ namespace {
 using product_import::batch_made;
 
 constexpr sagas::step_name entering{"enter products"};
+constexpr const char* stock_saga = "catalogue.set-stock";
 constexpr std::size_t lines_at_once = 125;
 
 sagas::call enter(const batch_made& batch, const product_import::line& one) {
@@ -21,6 +23,11 @@ sagas::call enter(const batch_made& batch, const product_import::line& one) {
   return sagas::to<commerce::product::contract>(one.product_id, std::move(entry));
 }
 
+sagas::call set_stock(const batch_made& batch, const product_import::line& one) {
+  return sagas::to<commerce::inventory::contract>(
+      one.entry.sku, commerce::inventory::set_available{one.entry.initial_stock, "import " + batch.import_id});
+}
+
 /// A refusal that is as good as done has its code for an answer.
 sagas::call settle(const batch_made& batch, const sagas::story& so_far) {
   return sagas::to<product_import::contract>(
@@ -28,7 +35,8 @@ sagas::call settle(const batch_made& batch, const sagas::story& so_far) {
 }
 
 sagas::call start(const batch_made& batch) {
-  return sagas::to_saga("enter-batch", batch.import_id + "~" + std::to_string(batch.first_line), batch);
+  return sagas::to_saga(batch.stock ? stock_saga : "enter-batch",
+                        batch.import_id + "~" + std::to_string(batch.first_line), batch);
 }
 
 }  // namespace
@@ -38,6 +46,19 @@ sagas::definition enter_batch() {
   steps.step(entering).point_of_no_return().for_each(&batch_made::lines, enter);
   for (const auto code : commerce::product::rejection_codes) steps.even_if(std::string(code));
   return steps.at_once(lines_at_once)
+      .retry(sagas::default_undo_retry)
+      .step("tell the import")
+      .call(settle)
+      .retry(sagas::default_undo_retry);
+}
+
+sagas::definition set_stock_of_batch() {
+  return sagas::saga<batch_made>(stock_saga, sagas::version{1})
+      .step(entering)
+      .point_of_no_return()
+      .for_each(&batch_made::lines, set_stock)
+      .ignore_rejection("stock_above_maximum")
+      .at_once(lines_at_once)
       .retry(sagas::default_undo_retry)
       .step("tell the import")
       .call(settle)

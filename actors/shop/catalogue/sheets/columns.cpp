@@ -11,10 +11,11 @@ namespace {
 
 namespace product = commerce::product;
 
-constexpr std::array<std::string_view, 22> field_names{
-    "sku",      "name",        "description", "category",      "price",    "currency",       "initialStock", "family",
-    "taxClass", "weightGrams", "draft",       "publishedFrom", "pictures", "compareAtPrice", "tracking",     "price",
-    "name",     "description", "option",      "text",          "number",   "yesNo"};
+constexpr std::array<std::string_view, 23> field_names{
+    "sku",          "name",           "description", "category",         "price", "currency",
+    "initialStock", "family",         "taxClass",    "weightGrams",      "draft", "publishedFrom",
+    "pictures",     "compareAtPrice", "tracking",    "requiresShipping", "price", "name",
+    "description",  "option",         "text",        "number",           "yesNo"};
 static_assert(field_names.size() == static_cast<std::size_t>(field::yes_no) + 1);
 
 template <class Value>
@@ -107,6 +108,7 @@ std::optional<column> column_named(std::string_view heading) {
   std::string of(colon == heading.npos ? "" : heading.substr(colon + 1));
   of.erase(0, of.find_first_not_of(' '));
   if (colon != heading.npos && of.empty()) return std::nullopt;
+  if (of.empty() && (word == "stock" || word == "quantity")) return column{field::initial_stock};
   for (std::size_t number = 0; number < field_names.size(); ++number) {
     const auto one = static_cast<field>(number);
     if ((one >= field::price_in) != of.empty() && common::folded(field_names[number]) == word)
@@ -148,7 +150,11 @@ result<void> read_cell(row_read& into, const column& under, std::string_view cel
     case field::tracking:
       if (!cell.empty()) line.tracking = common::folded(cell);
       return {};
-    case field::initial_stock: return read_count(cell, with).map([&](auto units) { line.initial_stock = units; });
+    case field::requires_shipping:
+      return read_yes_no(cell.empty() ? "yes" : cell).map([&](bool yes) { there(line.details).shipping = {yes}; });
+    case field::initial_stock:
+      into.has_count = !cell.empty();
+      return read_count(cell, with).map([&](auto units) { line.initial_stock = units; });
     case field::draft: return read_yes_no(cell.empty() ? "no" : cell).map([&](bool yes) { into.draft = yes; });
     case field::published_from:
       return (cell.empty() ? timestamp{} : read_moment(cell, with)).map([&](timestamp at) {

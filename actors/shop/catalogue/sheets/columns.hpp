@@ -31,8 +31,9 @@ enum class field {
   draft,
   published_from,
   pictures,
-  compare_at_price,  ///< this one and the next are exported only if a product has them
+  compare_at_price,  ///< this one and the next two are exported only if a product has them
   tracking,
+  requires_shipping,
   price_in,
   name_in,
   description_in,
@@ -60,6 +61,7 @@ struct row_read {
   sheets::entry entry;
   std::optional<bool> draft;
   std::optional<timestamp> published_from;
+  bool has_count = false;  ///< the file states its stock
 };
 
 /// Takes one cell in. An empty one leaves name, category and price as they are, and takes all else away.

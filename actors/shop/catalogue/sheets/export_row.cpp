@@ -7,6 +7,7 @@
 #include <cmath>
 
 #include "actors/shop/catalogue/sheets/html_text.hpp"
+#include "actors/shop/catalogue/sheets/woocommerce_headings.hpp"
 
 namespace bv::catalogue::sheets {
 namespace {
@@ -97,7 +98,7 @@ std::string identifier_from(std::string_view text, std::size_t length_max) {
 std::string parent_key(std::string_view reference) { return to_hex(hash128(reference)); }
 
 export_header::export_header(const std::vector<std::string>& headings) : headings_(headings), used_(headings.size()) {
-  for (const auto& heading : headings) keys_.push_back(heading_key(heading));
+  for (const auto& heading : english_woocommerce_headings(headings)) keys_.push_back(heading_key(heading));
 }
 
 column_index export_header::find(std::initializer_list<std::string_view> names) const {
@@ -122,7 +123,9 @@ result<void> export_header::check_unique() const {
 
 export_row::export_row(const csv_row& row, const export_settings& settings)
     : row_(row), settings_(settings), line_{.number = static_cast<std::uint32_t>(row.line)} {
-  if (auto fits = check_cell_count(row.cells, settings.header.headings()); !fits) line_.fault = std::move(fits).error();
+  const bool is_shortened = settings.omits_empty_cells && row.cells.size() < settings.header.headings().size();
+  if (auto fits = check_cell_count(row.cells, settings.header.headings()); !fits && !is_shortened)
+    line_.fault = std::move(fits).error();
   line_.has_product = line_.fault.has_value();
 }
 
@@ -267,16 +270,24 @@ void export_row::set_price(column_index column, const std::optional<common::mone
   adjust(column, "price_zero", "imported as a draft, because a product needs a price above 0 to be published");
 }
 
-void export_row::set_count(column_index column) {
-  if (cell(column).empty()) return;
+std::optional<double> export_row::whole_number(column_index column) {
+  if (cell(column).empty()) return std::nullopt;
   const auto number = value_or_reject(column, read_number(cell(column), settings_.formats));
-  if (!number) return;
-  if (number->find('.') != number->npos)
-    return reject(column, bad_cell("bad_number", cell(column), "is not a whole number").value());
-  const auto units = to_double(*number);
+  if (!number) return std::nullopt;
+  const auto value = to_double(*number);
+  if (value == std::trunc(value)) return value;
+  reject(column, bad_cell("bad_number", cell(column), "is not a whole number").value());
+  return std::nullopt;
+}
+
+void export_row::set_count(column_index column) {
+  if (const auto units = whole_number(column)) set_count(column, *units);
+}
+
+void export_row::set_count(column_index column, double units) {
   auto& stock = line_.row.entry.initial_stock;
   stock = static_cast<std::uint32_t>(std::clamp(units, 0.0, initial_units_max));
-  line_.exported->has_count = true;
+  line_.row.has_count = true;
   if (units < 0 || units > initial_units_max)
     adjust(column, "stock_limited", "the stock " + in_quotes(cell(column)) + " becomes " + std::to_string(stock));
 }

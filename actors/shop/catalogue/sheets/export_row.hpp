@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "actors/shop/catalogue/sheets/reader.hpp"
+#include "actors/shop/commerce/rules/pricing/taxes.hpp"
 
 /// What the readers of Shopify and WooCommerce exports share: they find columns by name, fit values to the limits of a
 /// product, and record each adjustment.
@@ -19,12 +20,11 @@ using column_index = std::optional<std::size_t>;
 // Limits of the product contract, in characters.
 inline constexpr std::size_t name_length_max = 200, option_name_length_max = 40;
 
-/// The tax class of products that the export marks as not taxable.
-inline constexpr std::string_view tax_free_class = "tax-free";
+using commerce::tax_free_class;
 
 class export_header {
  public:
-  /// `headings` must outlive it.
+  /// `headings` must outlive it. Translated WooCommerce headings are found by their English names.
   explicit export_header(const std::vector<std::string>& headings);
 
   /// The column with the first of these names that the file has. Case, spaces, hyphens and underscores do not matter.
@@ -49,6 +49,7 @@ struct export_settings {
   habits formats;        ///< its currency is not empty
   bool comma_separated;  ///< as the shop systems write it; otherwise a spreadsheet has saved it again
   bool imports_pictures;
+  bool omits_empty_cells = false;  ///< at the end of a row
 };
 
 /// Builds the result of one row. The first fault is kept, and later calls are harmless.
@@ -95,7 +96,13 @@ class export_row {
   /// Without a `price` above 0 the product becomes a draft. `previous` is shown if it is higher.
   void set_price(column_index column, const std::optional<common::money>& price,
                  const std::optional<common::money>& previous);
+  /// Nothing for an empty or invalid cell.
+  std::optional<double> whole_number(column_index column);
   void set_count(column_index column);
+  /// `units` is the sum of several cells.
+  void set_count(column_index column, double units);
+  void set_lacks_name() { line_.exported->lacks_name = true; }
+  void set_lacks_parent() { line_.exported->lacks_parent = true; }
   void set_untracked(column_index column, std::string_view reason);
   void set_draft(column_index column, std::string_view reason);
   /// The variant's `own` pictures come first.

@@ -51,18 +51,33 @@ std::string_view meaning_of(const std::string& heading, const product_import::be
   return heading;
 }
 
+/// For a translated export with selected columns, whose headings cannot be recognized by their positions.
+bool names_woocommerce_columns(const product_import::begin& file) {
+  const auto is_price = [](const product_import::heading& one) {
+    return common::folded(one.column) == "regular price";
+  };
+  return file.headings && std::ranges::any_of(*file.headings, is_price);
+}
+
 /// The header is the first line with a column sku or with the headings of an export, and the separator is what shows
-/// that. Titles may stand above it. A column mapping means that the file is to be read by the native columns.
+/// that. Titles may stand above it. A mapping to native columns means that the file is to be read by those.
 void find_header(place& at, std::string_view& text, const product_import::begin& file) {
   const bool is_mapped = file.headings && !file.headings->empty();
+  const bool maps_to_export = names_woocommerce_columns(file);
   while (at.separator.empty() && !text.empty() && at.lines_read <= title_lines_max) {
-    const auto line = take_line(text, at);
+    auto line = take_line(text, at);
+    // A script that printed white space first has moved the byte order mark.
+    constexpr std::string_view mark = "\xEF\xBB\xBF";
+    if (const auto first = line.find_first_not_of(" \t"); first != line.npos && line.substr(first).starts_with(mark))
+      line.remove_prefix(first + mark.size());
     for (const char separator : {',', ';', '\t'})
       for (auto& row : read_csv_part(line, separator, 0).rows) {
         const bool has_sku = std::ranges::any_of(row.cells, [&](const auto& heading) {
           return column_named(meaning_of(heading, file)) == column{field::sku};
         });
-        const auto source = is_mapped ? std::string_view() : export_source(row.cells);
+        if (maps_to_export)
+          for (auto& heading : row.cells) heading = std::string(meaning_of(heading, file));
+        const auto source = is_mapped && !maps_to_export ? std::string_view() : export_source(row.cells);
         if ((!has_sku && source.empty()) || row.cells.size() <= at.headings.size()) continue;
         at.source = source;
         at.separator = {separator};
@@ -76,7 +91,11 @@ result<layout> layout_of(const place& at, const product_import::begin& file) {
   std::set<column> seen;
   for (const auto& heading : at.headings) {
     const auto meant = meaning_of(heading, file);
-    const auto& one = columns.emplace_back(column_named(meant));
+    auto& one = columns.emplace_back(column_named(meant));
+    if (file.stock && one != column{field::sku} && one != column{field::initial_stock}) {
+      one.reset();
+      continue;
+    }
     if (!one && !meant.empty())
       return bad_cell("file_unreadable", heading,
                       "is not a known column. Map this heading to a column, or mark it as ignored. The columns are " +
@@ -84,6 +103,8 @@ result<layout> layout_of(const place& at, const product_import::begin& file) {
     if (one && !seen.insert(*one).second)
       return bad_cell("file_unreadable", heading_of(*one), "is in the header twice");
   }
+  if (file.stock && !seen.contains({field::initial_stock}))
+    return malformed("file_unreadable", "the file has no column stock: map the heading of the quantities to it");
   return columns;
 }
 
@@ -110,8 +131,10 @@ result<lines_read> read_table(place& at, std::string_view& text, bool last, cons
   find_header(at, text, file);
   if (at.separator.empty()) {
     if (!last && at.lines_read <= title_lines_max) return lines_read{};
-    return malformed("file_unreadable",
-                     "no header with a sku column was found in the first lines: map a heading to sku");
+    return malformed(
+        "file_unreadable",
+        "no header with a sku column was found in the first lines: map a heading to sku. For a translated "
+        "WooCommerce export, export all columns, or map its headings to the English ones, such as Regular price");
   }
   if (at.headings.size() > columns_max)
     return malformed("file_unreadable", "the header has more than " + std::to_string(columns_max) + " columns");
@@ -134,6 +157,7 @@ lines_read read_json_lines(place& at, std::string_view& text) {
     auto& line = lines.emplace_back(line_read{.number = at.lines_read});
     auto read =
         schema::to_message(type, json).and_then([&](const bytes& message) { return decode(message, line.row.entry); });
+    line.row.has_count = json.find("\"initialStock\"") != json.npos;
     if (!read) line.fault = std::move(read).error();
   }
   return lines;
@@ -167,7 +191,7 @@ result<void> check_settings(const product_import::begin& file) {
     return bad_cell("setting_invalid", *file.encoding,
                     "is not a supported encoding such as UTF-8, UTF-16LE, windows-1252 or Shift_JIS");
   for (const auto& one : file.headings.value_or(std::vector<product_import::heading>{}))
-    if (!one.column.empty() && !column_named(one.column))
+    if (!one.column.empty() && !names_woocommerce_columns(file) && !column_named(one.column))
       return bad_cell("setting_invalid", one.column, "is not a known column. The columns are " + known_columns());
   return {};
 }

@@ -20,7 +20,8 @@ bytes_view next_chunk(bytes_view rest);
 /// What only a variant of a Shopify or WooCommerce export has.
 struct exported_variant {
   std::string alternative_sku;  ///< applies if another product has its SKU; the same in every import
-  bool has_count = false;       ///< the file states its stock
+  bool lacks_name = false;      ///< the file has names, and this one is empty
+  bool lacks_parent = false;    ///< the row of its variable product is missing or unreadable
   std::vector<product_import::picture_link> pictures;
 };
 

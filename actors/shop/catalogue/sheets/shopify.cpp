@@ -20,7 +20,7 @@ constexpr std::size_t first_rows_size_bytes_max = std::size_t{128} << 10, stored
 
 struct shopify_columns {
   column_index handle, title, body, type, taxonomy, published, status, gift_card;
-  column_index sku, price, compare_at, grams, tracker, quantity, policy, taxable;
+  column_index sku, price, compare_at, grams, tracker, quantity, policy, taxable, requires_shipping;
   column_index image, image_text{}, variant_image;
   std::array<column_index, shopify_options> option_names{}, option_values{};
 };
@@ -43,6 +43,7 @@ shopify_columns find_shopify_columns(export_header& header, bool with_pictures) 
       .quantity = header.use({"Variant Inventory Qty", "Inventory quantity"}),
       .policy = header.use({"Variant Inventory Policy", "Continue selling when out of stock", "Inventory policy"}),
       .taxable = header.use({"Variant Taxable", "Charge tax"}),
+      .requires_shipping = header.use({"Variant Requires Shipping", "Requires shipping"}),
       .image = header.use({"Image Src", "Product image URL"}),
       .variant_image = header.use({"Variant Image", "Variant image URL"})};
   if (with_pictures) columns.image_text = header.use({"Image Alt Text"});
@@ -52,6 +53,10 @@ shopify_columns find_shopify_columns(export_header& header, bool with_pictures) 
     columns.option_values[i] = header.use({option + " Value"});
   }
   return columns;
+}
+
+std::string_view option_value(const export_row& row, column_index column) {
+  return common::folded(row.cell(column)) == "default title" ? std::string_view() : row.cell(column);
 }
 
 class shopify_reader {
@@ -114,27 +119,24 @@ class shopify_reader {
 
   void read_variant(export_row& row, const product_import::parent& product, std::string_view handle) const {
     row.inherit(product);
-    std::string identity(handle), generated(handle);
     for (std::size_t i = 0; i < shopify_options; ++i) {
       const auto column = columns_.option_values[i];
-      const auto value = row.cell(column);
-      if (value.empty() || common::folded(value) == "default title") continue;
-      identity.append("\n").append(value);
-      generated.append(" ").append(value);
+      const auto value = option_value(row, column);
+      if (value.empty()) continue;
       if (i < product.option_names.size() && !product.option_names[i].empty())
         row.add_option(column, product.option_names[i], value);
       else
         row.adjust(column, "option_omitted", "the product's first row does not name this option");
     }
-    // A file without options tells its variants apart by SKU alone.
-    if (identity == handle) identity.append("\n").append(row.cell(columns_.sku));
+    const auto [identity, generated] = name_shopify_variant(row, handle, columns_.option_values, columns_.sku);
     row.set_sku(columns_.sku, identity, generated);
     read_prices(row);
     read_stock(row);
     if (columns_.grams) row.details().weight = {row.grams(columns_.grams, 1)};
+    if (columns_.requires_shipping) row.details().shipping = {row.flag(columns_.requires_shipping, true)};
     if (!row.flag(columns_.taxable, true)) {
       row.details().tax_class = tax_free_class;
-      row.adjust(columns_.taxable, "tax_class", "gets the tax class tax-free; give that class a rate of 0");
+      row.adjust(columns_.taxable, "tax_class", "gets the tax class tax-free, which is not taxed");
     }
     std::vector<product_import::picture_link> own;
     row.add_picture(columns_.variant_image, row.cell(columns_.variant_image), product.name.value_or(""), own);
@@ -188,12 +190,23 @@ class shopify_reader {
 
 }  // namespace
 
-std::vector<line_read> read_shopify(export_header& header, const export_settings& settings, std::vector<csv_row>& rows,
-                                    bool last, product_import::place& at) {
+std::pair<std::string, std::string> name_shopify_variant(const export_row& row, std::string_view handle,
+                                                         std::span<const column_index> option_values,
+                                                         column_index sku) {
+  std::string identity(handle), generated(handle);
+  for (const auto column : option_values)
+    if (const auto value = option_value(row, column); !value.empty()) {
+      identity.append("\n").append(value);
+      generated.append(" ").append(value);
+    }
+  // A file without options tells its variants apart by SKU alone.
+  if (identity == handle) identity.append("\n").append(row.cell(sku));
+  return {std::move(identity), std::move(generated)};
+}
+
+std::vector<line_read> read_shopify(export_header& header, const export_settings& settings,
+                                    const std::vector<csv_row>& rows, bool last, product_import::place& at) {
   const shopify_reader reader(header, settings);
-  std::vector<csv_row> pending;
-  for (auto& row : std::exchange(at.pending_rows, {})) pending.push_back({row.line, std::move(row.cells)});
-  rows.insert(rows.begin(), std::make_move_iterator(pending.begin()), std::make_move_iterator(pending.end()));
 
   std::vector<line_read> lines;
   while (lines.size() < rows.size()) {
@@ -215,9 +228,6 @@ std::vector<line_read> read_shopify(export_header& header, const export_settings
       lines.push_back(std::move(row).take());
     }
   }
-  for (auto& row : std::span(rows).subspan(lines.size()))
-    at.pending_rows.push_back({static_cast<std::uint32_t>(row.line), std::move(row.cells)});
-  rows.resize(lines.size());
   if (last) at.product.reset();
   return lines;
 }

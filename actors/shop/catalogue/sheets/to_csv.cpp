@@ -50,6 +50,7 @@ void each_cell(const entry& one, char decimal, Put put) {
   if (more.publication && more.publication->from != timestamp{})
     put({field::published_from}, to_rfc3339(more.publication->from));
   if (more.compare_at_price) amount({field::compare_at_price}, *more.compare_at_price);
+  if (more.shipping && !more.shipping->required) put({field::requires_shipping}, "no");
   if (more.pictures) text({field::pictures}, join(*more.pictures, " "));
   for (const auto& price : all_of(one.details, &details::prices)) amount({field::price_in, price.currency}, price);
   for (const auto& other : all_of(one.details, &details::translations)) {

@@ -1,4 +1,5 @@
-// WooCommerce's product CSV, with its English column names (WC_Product_CSV_Exporter).
+// WooCommerce's product CSV (WC_Product_CSV_Exporter). The exporter adds columns as it meets them, and writes rows in
+// batches, so early rows can be shorter than the header.
 //
 // A row of the type `variable` is not sold itself. Its variations may come much later in the file, and refer to it by
 // its SKU or as `id:123`. Every other row is a product of its own.
@@ -114,10 +115,12 @@ class woo_reader {
     if (has_type("grouped"))
       return row.adjust(columns_.type, "row_skipped", "a grouped product only lists other products");
     if (has_type("variable")) return read_variable(row);
-    if (has_type("variation")) return read_variation(row);
+    // A variation has this flag for itself.
+    const bool is_shipped = !has_type("virtual");
+    if (has_type("variation")) return read_variation(row, is_shipped);
 
     const auto product = read_shared(row);
-    read_product(row, product);
+    read_product(row, product, is_shipped);
     for (const auto& [name, values] : columns_.attributes) {
       const auto attribute = row.option_name(name);
       if (attribute.empty()) continue;
@@ -183,7 +186,7 @@ class woo_reader {
   std::optional<std::string> read_tax_class(export_row& row) const {
     const auto status = common::folded(row.cell(columns_.tax_status));
     if (status == "none" || status == "shipping") {
-      row.adjust(columns_.tax_status, "tax_class", "gets the tax class tax-free; give that class a rate of 0");
+      row.adjust(columns_.tax_status, "tax_class", "gets the tax class tax-free, which is not taxed");
       return std::string(tax_free_class);
     }
     const auto name = common::folded(row.cell(columns_.tax_class));
@@ -228,7 +231,7 @@ class woo_reader {
     return found && !found->family && found->name ? with_key(*found->name) : found;
   }
 
-  void read_variation(export_row& row) const {
+  void read_variation(export_row& row, bool is_shipped) const {
     const auto reference = row.cell(columns_.parent);
     const auto own = read_shared(row);
     auto product = own;
@@ -244,9 +247,13 @@ class woo_reader {
     } else {
       if (!reference.empty()) product.family = family_of(row, columns_.parent, reference);
       if (product.description == "") product.description.reset();
-      row.adjust(columns_.parent, "parent_missing", "no row above is its parent, so it inherits nothing");
+      row.adjust(columns_.parent, "parent_missing",
+                 "no valid row above is its parent, so it inherits nothing and a new product becomes a draft");
+      if (product.visibility == product_import::visibility::published)
+        product.visibility = product_import::visibility::unstated;
     }
-    read_product(row, product);
+    read_product(row, product, is_shipped);
+    if (!parent) row.set_lacks_parent();
     for (const auto& [name, values] : columns_.attributes) {
       const auto option = row.option_name(name);
       if (option.empty()) continue;
@@ -257,8 +264,10 @@ class woo_reader {
     row.set_pictures(columns_.images, own.pictures, product.pictures);
   }
 
-  void read_product(export_row& row, const product_import::parent& product) const {
+  void read_product(export_row& row, const product_import::parent& product, bool is_shipped) const {
     row.inherit(product);
+    if (columns_.name && !product.name) row.set_lacks_name();
+    if (columns_.type) row.details().shipping = {is_shipped};
     std::string identity(row.cell(columns_.id));
     if (identity.empty()) {
       identity = row.cell(columns_.name);

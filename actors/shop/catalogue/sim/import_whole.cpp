@@ -20,14 +20,16 @@ class import_whole_checker final : public sim::judge {
     if (record.entity.type() != "product_import") return;
     auto& seen = imports_[sim::entity_of(record)];
     const auto check_end = [&](const finished& fact) {
-      const auto good = seen.dry_run ? 0 : fact.counts.created + fact.counts.changed + fact.counts.unchanged;
-      if (seen.entered != good)
+      const auto good =
+          seen.dry_run ? 0 : fact.counts.created + fact.counts.changed + fact.counts.counted + fact.counts.unchanged;
+      // A stock import has nothing to apply for a line without a quantity.
+      if (seen.stock ? seen.entered > good : seen.entered != good)
         report(found, record.committed_at,
                sim::place_of(record) + ": the import finished with " + std::to_string(seen.entered) + " of " +
                    std::to_string(good) + " valid lines applied");
     };
     sim::for_each_event<contract>(record, [&](const event& happened) {
-      std::visit(sim::cases{[&](const begun& fact) { seen.dry_run = fact.file.dry_run; },
+      std::visit(sim::cases{[&](const begun& fact) { seen.dry_run = fact.file.dry_run, seen.stock = fact.file.stock; },
                             [&](const batch_made& fact) { seen.batches[fact.first_line] = fact.lines.size(); },
                             [&](const batch_settled& fact) { seen.entered += seen.batches[fact.first_line]; },
                             check_end, [](const chunk_read&) {}},
@@ -37,7 +39,7 @@ class import_whole_checker final : public sim::judge {
 
  private:
   struct progress {
-    bool dry_run = false;
+    bool dry_run = false, stock = false;
     std::map<std::uint32_t, std::size_t> batches;  ///< their lines, by the first one
     std::size_t entered = 0;
   };

@@ -41,7 +41,7 @@ TEST_CASE("config: a Kafka property that is unknown, invalid, secret or unsafe i
         "'delivery.timeout.ms' = 1000", "partitioner = 'random'", "'metadata.broker.list' = '127.0.0.1:2'",
         "'test.mock.num.brokers' = 1", "'partition.assignment.strategy' = 'cooperative-sticky'", "'max.in.flight' = 6",
         "'max.poll.interval.ms' = 1000", "'sasl.password' = 'hunter2'", "'ssl.key.password' = 'hunter2'",
-        "'sasl.oauthbearer.client.secret' = 'vault:a/b#c'"})
+        "'ssl.key.password' = 'vault:a/b#c'"})
     check_kafka_problem("[kafka.properties]\n" + line, 4);
 }
 

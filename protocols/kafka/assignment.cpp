@@ -45,7 +45,7 @@ std::uint64_t record_fingerprint(std::int64_t time_ms, std::string_view key, std
 }  // namespace
 
 assignment::assignment(parts used, std::function<void()> wake)
-    : parts_(used), monitor_(used.producer, used.consumer, std::move(wake)) {}
+    : parts_(std::move(used)), monitor_(parts_.producer, parts_.consumer, std::move(wake)) {}
 
 assignment::~assignment() { revoke_all(); }
 
@@ -86,7 +86,8 @@ result<void> assignment::update(timestamp now) {
   for (auto& [address, source] : partitions_) {
     if (!source.cursor) continue;
     if (source.cursor->can_locate() && source.status.range && source.probed >= source.awaited) {
-      source.cursor->locate(*source.status.range, source.status.committed, edge::machine_time());
+      const group_offset committed{source.status.committed, source.status.committed_metadata == stored_mark_};
+      source.cursor->locate(*source.status.range, committed, edge::machine_time());
       report_if_stopped(source);
       is_restart_due_ |= !source.cursor->is_stopped();
     }
@@ -275,8 +276,11 @@ void assignment::commit(timestamp now) {
     if (!source) continue;
     if (entry.is_stored) source->stored = entry.position;
     const auto& address = address_of(entry.id);
-    rd_kafka_topic_partition_list_add(offsets.get(), address.topic.c_str(), address.number)->offset =
-        entry.position.offset;
+    auto* const added = rd_kafka_topic_partition_list_add(offsets.get(), address.topic.c_str(), address.number);
+    added->offset = entry.position.offset;
+    if (!can_store_) continue;
+    added->metadata = rd_kafka_mem_malloc(nullptr, stored_mark_.size());  // the list frees it
+    added->metadata_size = stored_mark_.copy(static_cast<char*>(added->metadata), stored_mark_.size());
   }
   if (offsets->cnt > 0 && !commit_waiting_since_) commit_waiting_since_ = now;
   const auto& consumer = parts_.consumer;

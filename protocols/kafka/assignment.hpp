@@ -18,6 +18,7 @@ class assignment {
  public:
   /// All of it must outlive the assignment.
   struct parts {
+    std::string name;  ///< the connector's
     const incoming_settings& incoming;
     connector::inbound::consumer& commands;
     connector::position_channel& positions;
@@ -86,6 +87,8 @@ class assignment {
   void commit(timestamp now);
 
   const parts parts_;
+  /// The metadata of each committed offset that is also stored. It is kept by Kafka, so it must never change.
+  const std::string stored_mark_ = "stored by " + parts_.name;
   std::map<partition_address, partition> partitions_;
   std::map<connector::inbound::partition_id, partition_address> addresses_;
   connector::inbound::partition_id next_id_ = 0;

@@ -25,17 +25,19 @@ duration session_timeout_of(const client& consumer) {
 
 }  // namespace
 
-result<std::unique_ptr<group_member>> group_member::make(const settings& kafka, const incoming_settings& incoming,
+result<std::unique_ptr<group_member>> group_member::make(const settings& kafka, const std::string& name,
                                                          connector::inbound::consumer& commands,
                                                          connector::position_channel& positions,
                                                          const client_options& options) {
+  const auto& incoming = kafka.incoming.at(name);
   auto topics = incoming.topics;
   topics.insert(topics.begin(), incoming.dead_letter_topic);
   BV_ASSIGN(auto dead_letters, producer::make(dead_letter_producer_properties(kafka), topics, options));
   BV_ASSIGN(auto consumer, client::make(RD_KAFKA_CONSUMER, consumer_properties(kafka, incoming), options));
   std::unique_ptr<group_member> made(
       new group_member(incoming, commands, std::move(consumer), std::move(dead_letters)));
-  made->assigned_ = std::make_unique<assignment>(assignment::parts{.incoming = made->incoming_,
+  made->assigned_ = std::make_unique<assignment>(assignment::parts{.name = "kafka." + name,
+                                                                   .incoming = made->incoming_,
                                                                    .commands = commands,
                                                                    .positions = positions,
                                                                    .consumer = *made->client_,

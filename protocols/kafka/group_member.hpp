@@ -18,7 +18,7 @@ namespace bv::kafka {
 class group_member {
  public:
   /// `commands` and `positions` must outlive it, and have no other member at the same time. Errors: as client::make's.
-  static result<std::unique_ptr<group_member>> make(const settings& kafka, const incoming_settings& incoming,
+  static result<std::unique_ptr<group_member>> make(const settings& kafka, const std::string& name,
                                                     connector::inbound::consumer& commands,
                                                     connector::position_channel& positions,
                                                     const client_options& options);

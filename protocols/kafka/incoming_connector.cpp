@@ -65,7 +65,7 @@ void incoming_connector::request_stop() {
 void incoming_connector::run(std::uint64_t seed) {
   std::mt19937_64 random(seed);
   for (auto delay = rejoin_backoff.first;;) {
-    auto member = group_member::make(kafka_, incoming_, *commands_, control_->positions(), options_);
+    auto member = group_member::make(kafka_, name_, *commands_, control_->positions(), options_);
     const auto served = member ? serve(**member) : failure(member.error());
     if (served) return;
     delay = failure_ ? rejoin_backoff.next(delay) : rejoin_backoff.first;

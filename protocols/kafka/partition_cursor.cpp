@@ -14,15 +14,20 @@ partition_cursor::partition_cursor(std::string id) : position_{.id = std::move(i
 
 bool partition_cursor::has_position() const { return !is_new() && position_.start == partition_start::offset; }
 
-void partition_cursor::locate(offset_range range, std::int64_t committed, timestamp now) {
+void partition_cursor::locate(offset_range range, group_offset committed, timestamp now) {
   BV_ASSERT(can_locate(), "a partition is located only between fetches");
   range_ = range;
   auto& offset = position_.offset;
   if (position_.start == partition_start::oldest) offset = range.oldest;
   if (position_.start == partition_start::end) offset = range.end;
-  if (is_new()) offset = committed >= 0 ? committed : range.oldest;
+  const bool is_position_missing = is_new() && committed.was_stored && committed.offset > range.oldest;
+  if (is_new()) offset = committed.offset >= 0 ? committed.offset : range.oldest;
   position_.start = partition_start::offset;
 
+  if (is_position_missing)
+    return stop("this connector has committed the offset " + std::to_string(offset) +
+                    ", but the log has no position; after a restore, records before that offset may be missing",
+                now);
   if (offset < range.oldest)
     return stop("the broker has deleted the offsets " + std::to_string(offset) + " to " +
                     std::to_string(range.oldest - 1) + " before they were applied",
@@ -31,7 +36,8 @@ void partition_cursor::locate(offset_range range, std::int64_t committed, timest
     return stop("the partition was truncated or recreated: it ends at offset " + std::to_string(range.end) +
                     ", before the position " + std::to_string(offset),
                 now);
-  fetch_offset_ = position_.last_offset >= range.oldest ? position_.last_offset : offset;
+  const auto compared_offset = position_.last_offset >= 0 ? position_.last_offset : offset - 1;
+  fetch_offset_ = compared_offset >= range.oldest ? compared_offset : offset;
 }
 
 bool partition_cursor::accept(std::int64_t offset, std::uint64_t fingerprint, timestamp now) {
@@ -40,6 +46,10 @@ bool partition_cursor::accept(std::int64_t offset, std::uint64_t fingerprint, ti
   if (offset >= position_.offset) {
     unfinished_.push_back({offset, fingerprint});
     return true;
+  }
+  if (position_.last_offset < 0) {
+    position_.last_offset = offset;
+    position_.last_fingerprint = fingerprint;
   }
   if (offset != position_.last_offset || fingerprint != position_.last_fingerprint)
     stop("the partition was truncated or recreated: the record at offset " + std::to_string(offset) +

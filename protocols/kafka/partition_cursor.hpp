@@ -6,7 +6,8 @@
 //    └──────────────────────── the position is outside the broker's offsets ──────────────────────────────┘
 //
 // librdkafka 2.0 knows neither topic IDs nor leader epochs. So fetching starts at the last applied record, and compares
-// its fingerprint. That reveals a log that was truncated or recreated and has grown past the position again.
+// its fingerprint. That reveals a log that was truncated or recreated and has grown past the position again. After a
+// seek, and for an adopted offset, the record before the position takes the place of the last applied record.
 #pragma once
 
 #include <cstdint>
@@ -23,6 +24,12 @@ using stored_partition = connectors::connector::partition;
 /// What the broker has of a partition.
 struct offset_range {
   std::int64_t oldest = 0, end = 0;  ///< of the first record, and after the last
+};
+
+/// What the consumer group has committed for a partition.
+struct group_offset {
+  std::int64_t offset = -1;  ///< negative if it has none
+  bool was_stored = false;   ///< this connector committed it, after it had stored the position
 };
 
 /// It has no socket, thread or clock.
@@ -43,9 +50,8 @@ class partition_cursor {
   /// It is locating, and all records that it has accepted are finished.
   [[nodiscard]] bool can_locate() const { return !fetch_offset_ && !is_stopped() && unfinished_.empty(); }
 
-  /// Only if can_locate(). `range` must be newer than the last relocate(). `committed` is the consumer group's offset,
-  /// or negative if it has none.
-  void locate(offset_range range, std::int64_t committed, timestamp now);
+  /// Only if can_locate(). `range` must be newer than the last relocate().
+  void locate(offset_range range, group_offset committed, timestamp now);
   void relocate() { fetch_offset_.reset(); }
 
   /// Returns whether the record must be applied.

@@ -11,20 +11,17 @@ constexpr int partition_query_timeout_ms = 2000;
 
 using metadata_ptr = std::unique_ptr<const rd_kafka_metadata_t, deleter<rd_kafka_metadata_destroy>>;
 
-/// `query` fills in the list, whose offsets it receives as `initial`. Returns them in the order of `partitions`.
-result<std::vector<std::int64_t>> query_offsets(const auto& partitions, std::int64_t initial, const client& asked,
-                                                decltype(rd_kafka_committed)* query) {
-  const partition_list_ptr list(rd_kafka_topic_partition_list_new(0));
+/// `query` fills in the list, whose offsets it receives as `initial`. Returns it in the order of `partitions`.
+result<partition_list_ptr> query_offsets(const auto& partitions, std::int64_t initial, const client& asked,
+                                         decltype(rd_kafka_committed)* query) {
+  partition_list_ptr list(rd_kafka_topic_partition_list_new(0));
   for (const auto* const entry : partitions)
     rd_kafka_topic_partition_list_add(list.get(), entry->first.topic.c_str(), entry->first.number)->offset = initial;
   auto code = query(asked.handle(), list.get(), partition_query_timeout_ms);
-  std::vector<std::int64_t> offsets;
-  for (const auto& entry : std::span(list->elems, static_cast<std::size_t>(list->cnt))) {
+  for (const auto& entry : std::span(list->elems, static_cast<std::size_t>(list->cnt)))
     if (entry.err != RD_KAFKA_RESP_ERR_NO_ERROR) code = entry.err;
-    offsets.push_back(entry.offset);
-  }
   if (code != RD_KAFKA_RESP_ERR_NO_ERROR) return failure(problem_of(code, rd_kafka_err2str(code)));
-  return offsets;
+  return list;
 }
 
 }  // namespace
@@ -115,12 +112,12 @@ auto partition_monitor::find_leaders(partition_probe& probe) -> std::map<std::in
 void partition_monitor::read_ranges(std::int32_t leader, const probed_partitions& partitions) {
   // Kafka's ListOffsets request takes these two logical offsets in place of a time.
   const auto oldest = query_offsets(partitions, RD_KAFKA_OFFSET_BEGINNING, producer_, rd_kafka_offsets_for_times);
-  const auto ends =
-      oldest ? query_offsets(partitions, RD_KAFKA_OFFSET_END, producer_, rd_kafka_offsets_for_times) : oldest;
+  const auto ends = oldest ? query_offsets(partitions, RD_KAFKA_OFFSET_END, producer_, rd_kafka_offsets_for_times)
+                           : failure(oldest.error());
   for (std::size_t index = 0; index < partitions.size(); ++index) {
     auto& status = partitions[index]->second;
-    if (ends && (*oldest)[index] >= 0 && (*ends)[index] >= 0)
-      status.range = {(*oldest)[index], (*ends)[index]};
+    if (ends && (*oldest)->elems[index].offset >= 0 && (*ends)->elems[index].offset >= 0)
+      status.range = {(*oldest)->elems[index].offset, (*ends)->elems[index].offset};
     else
       status.obstacle = "its leader, broker " + std::to_string(leader) + ", does not report its offsets" +
                         (ends ? "" : ": " + ends.error().message);
@@ -132,7 +129,10 @@ void partition_monitor::read_committed(const probed_partitions& partitions) {
   for (std::size_t index = 0; index < partitions.size(); ++index) {
     auto& status = partitions[index]->second;
     if (offsets) {
-      status.committed = (*offsets)[index];
+      const auto& entry = (*offsets)->elems[index];
+      status.committed = entry.offset;
+      if (entry.metadata)
+        status.committed_metadata.assign(static_cast<const char*>(entry.metadata), entry.metadata_size);
     } else {
       status.range.reset();
       status.obstacle = "the group's offset cannot be read: " + offsets.error().message;

@@ -21,6 +21,7 @@ struct partition_address {
 struct partition_status {
   bool needs_committed = false;  ///< the request to read `committed`
   std::int64_t committed = -1;   ///< the consumer group's offset; negative if it has none
+  std::string committed_metadata = {};
   std::optional<offset_range> range = {};
   bool is_leaderless = false;
   /// Why there is no range. Empty if no broker responds, which the producer reports.

@@ -14,7 +14,7 @@ from wires import WAYS, Wish, elements_of, names_its_entity, run, socket_of
 OF_EVERYBODY = ("ListOrders", "PickingList", "ListInvoices", "PrintInvoice", "SalesReport", "TaxByRate", "OrdersAsCsv", "InvoicesAsCsv", "ListKeys", "ListPeople", "ListLetters", "PreviewLetter", "Why",
                 "ListBvFeedReports", "ListBvCases", "ListBvAgents", "ListFailedRefunds", "ListTransfersToRepay", "ListBvDevices", "ListBvDeviceGroups",
                 "GetBvSagaScenario", "ListBvClosedDays", "GetBvOpenDay", "CheckBvBooks", "ListBvFraudAssessments", "ListBvFraudExamples",
-                "GetBvFraudStatus", "GetBvLiveSales")
+                "GetBvFraudStatus", "GetBvLiveSales", "ListWaitingRefunds", "PaymentsAsCsv")
 FOR_ALL_USERS = ("GetBvChatPresence",  # a display name and whether the user is online
                  "GetBvModelVersion",  # models have no owners
                  "GetBvSagaTimeline")  # sagas have no owners; saga_timeline_test.py checks what it hides of entities

@@ -41,6 +41,7 @@ result<std::string> keyring::seal(std::string_view tenant, std::string_view pers
   if (!key)
     return failure(error_kind::conflict, "person_erased",
                    std::string(person) + " has been erased; personal data can no longer be stored for this user");
+  if (text.empty()) return std::string();  // encrypt() needs at least one byte
   return std::string(sealed_prefix) + to_base64url(as_bytes(number) + encrypt(*key, text));
 }
 

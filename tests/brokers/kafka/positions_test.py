@@ -2,6 +2,7 @@
 # covers: protocols/kafka/assignment.cpp protocols/kafka/partition_monitor.cpp
 import json
 import re
+import shutil
 import subprocess
 import unittest
 from typing import Any
@@ -127,6 +128,15 @@ class PositionsTest(KafkaCase):
         self.assertEqual((self.stock(0), self.stock(1)), (3, 2))
         self.assertEqual(self.partition(0), {"id": "commands/0", "offset": 10, "start": "offset"})
 
+    def test_a_log_without_the_position_that_it_committed_stops(self) -> None:
+        """As after the restore of a backup that is older than the connector's first record."""
+        self.apply_and_stop_node(5)
+        shutil.rmtree(self.folder / "node")
+        self.start()
+        self.assertIn("has committed the offset 5, but the log has no position", self.wait_for_stop(0)["reason"])
+        self.bv("seek", "kafka.stock", "--to", "oldest")
+        eventually("the records are applied", lambda: self.stock(0) == 5, PATIENCE_S)
+
     def test_records_that_retention_deleted_stop_their_partition_until_a_seek(self) -> None:
         self.apply_and_stop_node(1)
         self.produce(0, 999, padding_bytes=10_000)  # the mock keeps the last 5 MiB
@@ -189,6 +199,22 @@ class PositionsTest(KafkaCase):
         self.wait_for_commit(4 + 8)
         self.assertEqual(self.stock(0), 6)
         self.assertEqual([entry["offset"] for entry in json.loads(self.bv("show", "kafka.stock", "--json"))["partitions"]], [4, 8])
+
+    def test_a_topic_that_is_recreated_after_a_seek_stops(self) -> None:
+        self.produce(0, 7)
+        self.start()
+        self.wait_for_commit(7)
+        self.bv("seek", "kafka.stock", "commands/0", "--to", "end")
+        eventually("the position is located", lambda: self.partition(0)["start"] == "offset")
+        self.produce(1, 1)  # its commit follows the fetch of the record before the position
+        self.wait_for_commit(8)
+        self.assertEqual(self.node.stop(), 0)
+        self.kafka = KafkaCluster(self.broker_count)
+        self.addCleanup(self.kafka.close)
+        self.create_topics()
+        self.produce(0, 9)
+        self.restart()
+        self.assertIn("the record at offset 6 is not", self.wait_for_stop(0)["reason"])
 
     def test_a_partition_without_a_leader_is_reported_with_its_lag(self) -> None:
         self.start()

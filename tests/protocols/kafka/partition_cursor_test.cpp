@@ -5,13 +5,13 @@
 namespace bv::kafka {
 namespace {
 
-constexpr std::int64_t no_group_offset = -1;
+constexpr group_offset no_group_offset;
 constexpr std::uint64_t applied_fingerprint = 77;
 
 /// The record at offset 9 was the last that was applied.
 partition_cursor cursor_at_10(offset_range range) {
   partition_cursor cursor({.id = "t/0", .offset = 10, .last_offset = 9, .last_fingerprint = applied_fingerprint});
-  cursor.locate(range, 3, {});
+  cursor.locate(range, {3}, {});
   return cursor;
 }
 
@@ -21,10 +21,30 @@ TEST_CASE("partition cursor: only a partition without any position starts at the
   partition_cursor first_use("t/0"), adopted("t/0"), adopted_too_late("t/0");
   first_use.locate({5, 20}, no_group_offset, {});
   CHECK(first_use.fetch_offset() == 5);
-  adopted.locate({5, 20}, 12, {});
-  CHECK(adopted.fetch_offset() == 12);
-  adopted_too_late.locate({5, 20}, 4, {});
+  adopted.locate({5, 20}, {12}, {});
+  CHECK(adopted.position().offset == 12);
+  adopted_too_late.locate({5, 20}, {4}, {});
   CHECK(adopted_too_late.is_stopped());
+}
+
+TEST_CASE("partition cursor: without its position, it does not adopt an offset that it has committed itself") {
+  partition_cursor restored("t/0"), unused("t/0");
+  restored.locate({5, 20}, {.offset = 12, .was_stored = true}, {});
+  CHECK(restored.is_stopped());
+  unused.locate({5, 20}, {.offset = 5, .was_stored = true}, {});
+  CHECK(unused.fetch_offset() == 5);
+}
+
+TEST_CASE("partition cursor: it remembers the record before an adopted offset, and compares it later") {
+  partition_cursor cursor("t/0");
+  cursor.locate({5, 20}, {12}, {});
+  REQUIRE(cursor.fetch_offset() == 11);
+  CHECK_FALSE(cursor.accept(11, applied_fingerprint, {}));
+  CHECK(cursor.fetch_offset() == 12);
+  partition_cursor recreated(cursor.position());
+  recreated.locate({0, 30}, no_group_offset, {});
+  CHECK_FALSE(recreated.accept(11, 1, {}));
+  CHECK(recreated.is_stopped());
 }
 
 TEST_CASE("partition cursor: it stops exactly when its position is outside the broker's offsets") {

@@ -142,14 +142,15 @@ decision on(const state& current, const seek& cmd, const runtime::context& ctx) 
   if (!change.partitions.empty()) return std::vector<event>{std::move(change)};
   return unknown("partition_unknown",
                  cmd.partition ? "the connector has no position in the partition '" + *cmd.partition + "'"
-                               : "no partition is stopped; name the one to move",
+                 : current.partitions.empty() ? "the connector has no partitions; only incoming Kafka connectors seek"
+                                              : "no partition is stopped; name the one to move",
                  "partition");
 }
 
 bool supersedes(const partition& reported, const partition& known) {
   if (reported.epoch != known.epoch) return false;
   if (known.start != partition_start::offset || reported.offset > known.offset) return true;
-  return reported.offset == known.offset && reported.stop && !known.stop;
+  return reported.offset == known.offset && !known.stop && (reported.stop || reported.last_offset > known.last_offset);
 }
 
 decision on(const state& current, const store_positions& cmd, const runtime::context& ctx) {

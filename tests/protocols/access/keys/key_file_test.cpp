@@ -118,7 +118,9 @@ TEST_CASE("keyring: a text is its person's, a ticket its purpose's and its time'
   CHECK(keys.is_sealed_for("default", "ada", hers));
   for (const auto& other : {his, std::string("text"), std::string(sealed_prefix)})
     CHECK_FALSE(keys.is_sealed_for("default", "ada", other));
+  CHECK(keys.seal("default", "ada", "") == "");
   REQUIRE(keys.erase("default", "ada"));
+  CHECK_FALSE(keys.seal("default", "ada", ""));
   CHECK(keys.open(hers) == "");
   CHECK(keys.open(his) == "text");
   CHECK(keys.seal("default", "ada", "more").error().code == "person_erased");

@@ -16,6 +16,7 @@
 #include "actors/shop/commerce/contracts/payment.hpp"
 #include "actors/shop/commerce/contracts/product.hpp"
 #include "actors/shop/commerce/contracts/shop.hpp"
+#include "actors/wallet/contracts/statement.hpp"
 #include "actors/wallet/tests/sagas/hand_run_market.hpp"
 
 namespace bv::providers {

@@ -1,8 +1,7 @@
 #include "base/trace_context.hpp"
 
-#include <strings.h>
-
 #include <algorithm>
+#include <cctype>
 #include <utility>
 #include <vector>
 
@@ -66,7 +65,8 @@ void truncate_tracestate(std::vector<std::string_view>& members) {
 }
 
 bool is_trace_header(std::string_view name, std::string_view expected) {
-  return name.size() == expected.size() && ::strncasecmp(name.data(), expected.data(), name.size()) == 0;
+  const auto lower = [](unsigned char letter) { return std::tolower(letter); };
+  return std::ranges::equal(name, expected, {}, lower, lower);
 }
 
 }  // namespace

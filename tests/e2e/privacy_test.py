@@ -273,6 +273,8 @@ class privacy_test(unittest.TestCase):
         self.assertIn("Secretname", json.dumps(self.as_staff("GET", returned)))
         report = self.node.told("privacy", "erase", "zora@example.com", "--yes", "--force")
         self.assertEqual("; ".join(report.pop("leftOpen")), re.findall("because (.*)\\. Settle", rejected.stderr)[0])
+        retained = {"/api/orders/" + re.findall("^the recipient of the invoice in order/(\\w+) until ", item)[0] for item in report.pop("retained")}
+        self.assertEqual(retained, {order for order in orders if self.node.request("GET", order + "/invoice", headers=self.admin).ok})
         self.assertEqual(report | {"guests": sorted(report["guests"])}, {"erased": principal, "guests": guests, "others": [friend.principal()]})
 
         paths = [statement, returned + "/notes", "/api/orders?limit=100", "/api/events?limit=1000", "/api/picking-list", *orders]
@@ -291,7 +293,9 @@ class privacy_test(unittest.TestCase):
             for who in (["person-typo"], ["nobody@example.com"], ["only-guest@example.com", "--principal"]):
                 done = self.node.bv("privacy", *action, *who, "--json")
                 self.assertEqual((done.returncode, "person_unknown" in done.stdout + done.stderr), (1, True), (action, who))
-        self.assertEqual(self.node.bv("privacy", "erase", "only-guest@example.com", "--yes").stdout, f"{principal} is erased\n")
+        eventually("the invoice is issued", lambda: guest.request("GET", order + "/invoice").ok)
+        self.assertRegex(self.node.bv("privacy", "erase", "only-guest@example.com", "--yes").stdout,
+                         f"^{principal} is erased\nretained.*: the recipient of the invoice in order/{order.split('/')[-1]} until 20..-01-01\n$")
         parties = self.as_staff("GET", order)["particulars"]["parties"]
         self.assertEqual([parties["email"], parties["shipTo"]["name"], parties["shipTo"]["postalCode"]], ["", "", ""])
 

@@ -209,7 +209,7 @@ void add_privacy(CLI::App& app, invocation& call) {
                        call, "privacy-erase",
                        "{erased} is erased\n"
                        "also erased, as guests of the same person: {guests}\n"
-                       "retained, and erased on that day: {retained}\n"
+                       "retained: {retained}\n"
                        "being erased in the background, by the connectors: {erasingConnectors}\n"
                        "not erased, because connectors have copied it: personal fields sent by {holdingConnectors}\n"
                        "not erased, because it was stored unencrypted: personal text in {unencrypted}\n"

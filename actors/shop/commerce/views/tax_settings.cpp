@@ -69,9 +69,9 @@ result<desk::tax_warnings> find_tax_warnings(const desk::check_tax_settings&, co
     if (!classes_with_rates.contains(as_code(tax_class)))
       return warn("The tax class '" + tax_class + "' has no rate, so the standard rate applies. It is used by " + user +
                   ".");
-    for (const auto& place : places_that_override(*terms, tax_class))
-      warn("The tax class '" + tax_class + "' has no rate for " + place +
-           ", so the standard rate applies there. It is used by " + user + ".");
+    const auto subject = "The tax class '" + tax_class + "' has no rate for ";
+    const auto consequence = ", so the standard rate applies there. It is used by " + user + ".";
+    for (const auto& place : places_that_override(*terms, tax_class)) warn((subject + place).append(consequence));
   };
   if (!terms->shipping_tax_follows_goods)
     for (const auto& method : terms->shipping) check_class(method.tax_class, "the shipping method " + method.id);

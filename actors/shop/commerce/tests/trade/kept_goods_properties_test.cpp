@@ -6,6 +6,7 @@
 #include <map>
 
 #include "actors/shop/commerce/contracts/payment.hpp"
+#include "actors/shop/commerce/rules/order_refunds.hpp"
 #include "actors/shop/commerce/tests/trade/open_shop.hpp"
 #include "runtime/random.hpp"
 

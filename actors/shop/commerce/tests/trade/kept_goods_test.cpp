@@ -1,6 +1,7 @@
 // covers: actors/shop/commerce/rules/orders/replacements.cpp actors/shop/commerce/rules/payments/charges.cpp
 // covers: actors/shop/commerce/views/book_csv.hpp
 #include "actors/shop/commerce/contracts/payment.hpp"
+#include "actors/shop/commerce/rules/order_refunds.hpp"
 #include "actors/shop/commerce/tests/trade/open_shop.hpp"
 
 namespace bv::commerce::trade {

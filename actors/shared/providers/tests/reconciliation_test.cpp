@@ -24,7 +24,9 @@ TEST_CASE("reconciliation: each page is recorded once, and asks for the next") {
   story.when(begin{}).rejected("reconciliation_exists");
   story.when(record_page{1, some, "pi_1"}).then({page_read{some}, page_wanted{"r-1", 2, yesterday - 10min, "pi_1"}});
   story.when(record_page{1, some, "pi_1"}).without_effect();
-  story.when(record_page{2, {}, ""}).then({page_read{}, finished{}});
+  story.when(record_page{2, {}, ""})
+      .then({page_read{}, page_wanted{.id = "r-1", .number = 3, .since = yesterday - 10min, .top_ups = true}});
+  story.when(record_page{3, {}, ""}).then({page_read{.top_ups = true}, finished{}});
   story.when(give_up{"late"}).without_effect();
   CHECK(story.now_held().payments == 1);
 }

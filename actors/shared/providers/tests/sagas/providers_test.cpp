@@ -312,7 +312,7 @@ TEST_CASE("reconciliation: it reads all pages of the mock, and finds the payment
   here.tell<payment::contract>("lost", payment::authorize{"A-1"}, shop::as_saga);
   here.tell<payment::contract>("lost", payment::capture{}, shop::as_saga);
   const auto page = here.reconcile();
-  CHECK(here.look<reconciliation::contract>("r-1").pages == 2);
+  CHECK(here.look<reconciliation::contract>("r-1").pages == 3);  // two of orders, one of top-ups
   REQUIRE(page.items.size() == 1);
   CHECK(page.items.front().payment_id == "lost");
   CHECK(page.items.front().kind == differences::kind::missing_there);

@@ -24,7 +24,7 @@ constexpr key_selection unconditional[] = {
     {"caf mqtt", "enabled"},
     {"cluster", "shards"},
     {"tracing", "enabled otlp_endpoint zipkin_endpoint"},
-    {"backup", "url endpoint region addressing insecure authority part_mb timeout_ms"},
+    {"backup", "url endpoint region addressing insecure authority part_mb timeout_ms retry_ms"},
     {"access", "tenants policies"},
     {"mail", "smtp folder from"},
     {"outbound", "* -no_proxy"},
@@ -66,6 +66,8 @@ constexpr const char* enabling_configs[] = {
     "services.x = {url = 'http://s.example', insecure = true, username = 'u', password = 'env:P'}",
     "stripe = {enabled = true, key = 'env:K', webhook_secret = 'env:W'}",
     "soap = {enabled = true, url = 'https://s.example', username = 'u', password = 'env:P'}",
+    "soap = {enabled = true, url = 'https://s.example', username = 'u', password = 'env:P', certificate = 'c', "
+    "key = 'k'}",
     "soap.gateway = {enabled = true, username = 'u', password = 'env:P'}",
     "amqp = {brokers = ['a:1'], username = 'u', password = 'env:P', tls = true, certificate = 'c', key = 'k', "
     "out.x = {events = ['cart'], exchange = 'e', queue = 'q', envelope = 'cloudevents'}, "
@@ -80,6 +82,8 @@ constexpr const char* enabling_configs[] = {
     "dead_letter_topic = 'd', principal = 'p', scopes = ['s']}}",
     "postgres = {server = 'a:1', database = 'd', username = 'u', tls = true, certificate = 'c', key = 'k', "
     "out.x.events = ['*']}",
+    "postgres = {server = 'a:1', standbys = ['b:1'], database = 'd', username = 'u', password = 'env:P', tls = true, "
+    "authority = 'a', verify_host = false, out.x.events = ['*']}",
     "postgres = {server = 'a:1', database = 'd', username = 'u', password = 'env:P', insecure = true, "
     "out.x.events = ['*']}",
 };

@@ -55,6 +55,13 @@ class memory_view {
     return query<Response>(parameters, caller);
   }
 
+  /// `apply` and `query` for contracts that are known only at run time.
+  result<void> apply_encoded(const schema::aggregate_contract& contract, std::size_t ordinal,
+                             const happened<bytes>& fact);
+  std::uint64_t next_version(const schema::aggregate_contract& contract, std::string_view id) const;
+  result<bytes> ask_encoded(const schema::query_contract& contract, bytes_view parameters,
+                            const query_caller& caller) const;
+
   /// The rows.
   [[nodiscard]] table contents() const;
   /// The number of rows that queries and `contents` have read so far.
@@ -64,11 +71,6 @@ class memory_view {
 
  private:
   class store;
-  result<void> apply_encoded(const schema::aggregate_contract& contract, std::size_t ordinal,
-                             const happened<bytes>& fact);
-  std::uint64_t next_version(const schema::aggregate_contract& contract, std::string_view id) const;
-  result<bytes> ask_encoded(const schema::query_contract& contract, bytes_view parameters,
-                            const query_caller& caller) const;
 
   domain_view definition_;
   std::shared_ptr<store> store_;

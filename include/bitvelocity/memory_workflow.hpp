@@ -69,13 +69,20 @@ class memory_workflow {
   [[nodiscard]] timestamp now() const { return now_; }
   [[nodiscard]] std::uint64_t iteration() const { return state_.iteration; }
 
+  /// For tests whose types are known only at run time: starts the run that `request` names, with its owner.
+  memory_workflow(saga_definition definition, const call& request, timestamp now) {
+    state_.owner = request.owner;
+    start(std::move(definition), request, now);
+  }
+  /// The next call that needs a result, and a way to supply any result.
+  [[nodiscard]] const call& next_call() const;
+  memory_workflow& finish_call(sagas::run::outcome outcome);
+
  private:
   void start(saga_definition definition, const call& request, timestamp now);
   void resume();
   bool follow(sagas::workflow_decision decision);
   void end(sagas::run::status status, error cause);
-  [[nodiscard]] const call& next_call() const;
-  memory_workflow& finish_call(sagas::run::outcome outcome);
   void record_step();
 
   saga_definition definition_;

@@ -43,6 +43,11 @@ class projection_rows {
   virtual result<std::optional<bytes>> get(bytes_view key) const = 0;
   virtual void put(bytes key, bytes value) = 0;
   virtual void remove(bytes key) = 0;
+  /// As storage::table::scan. `visit` must not change rows.
+  virtual result<void> scan(bytes_view /*from*/, bytes_view /*until*/, bool /*reverse*/,
+                            const std::function<bool(bytes_view key, bytes_view value)>& /*visit*/) const {
+    return failure(error_kind::internal, "not_allowed", "these rows can only be read by key");
+  }
 
   /// As put(), for a key that must be absent. If the row is removed soon, neither change is written.
   virtual void insert(bytes_view key, bytes_view value) { put(bytes(key), bytes(value)); }

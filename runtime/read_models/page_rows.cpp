@@ -1,6 +1,8 @@
 #include "runtime/read_models/page_rows.hpp"
 
+#include <algorithm>
 #include <utility>
+#include <vector>
 
 #include "base/mutation.hpp"
 
@@ -43,6 +45,32 @@ result<std::optional<bytes>> page_rows::get(bytes_view key) const {
   }
   if (row) read_bytes_ += row->size();
   return row;
+}
+
+result<void> page_rows::scan(bytes_view from, bytes_view until, bool reverse,
+                             const std::function<bool(bytes_view, bytes_view)>& visit) const {
+  const auto precedes = [reverse](bytes_view left, bytes_view right) { return reverse ? left > right : left < right; };
+  std::vector<bytes_view> changed_keys;
+  for (const auto& change : changes_)
+    if (change.first >= from && (until.empty() || change.first < until)) changed_keys.push_back(change.first);
+  std::ranges::sort(changed_keys, precedes);
+  auto next = changed_keys.begin();
+  bool continues = true;
+  const auto visit_next_change = [&] {
+    const auto key = *next++;
+    const auto& row = *find(key);
+    if (!row.is_removal()) continues = row.decoded ? visit(key, row.decoded->to_bytes()) : visit(key, *row.encoded);
+  };
+  BV_TRY(committed_.scan(from, until, reverse, [&](bytes_view key, bytes_view value) {
+    while (continues && next != changed_keys.end() && precedes(*next, key)) visit_next_change();
+    if (continues && next != changed_keys.end() && *next == key)
+      visit_next_change();
+    else if (continues)
+      continues = visit(key, value);
+    return continues;
+  }));
+  while (continues && next != changed_keys.end()) visit_next_change();
+  return {};
 }
 
 projection_rows::kept_row page_rows::find_decoded(bytes_view key) const {

@@ -19,6 +19,8 @@ class page_rows final : public projection_rows {
   result<std::optional<bytes>> get(bytes_view key) const override;
   void put(bytes key, bytes value) override;
   void remove(bytes key) override;
+  result<void> scan(bytes_view from, bytes_view until, bool reverse,
+                    const std::function<bool(bytes_view, bytes_view)>& visit) const override;
   void insert(bytes_view key, bytes_view value) override;
   void put_decoded(bytes_view key, const std::shared_ptr<decoded_row>& row) override;
   [[nodiscard]] kept_row find_decoded(bytes_view key) const override;

@@ -13,6 +13,16 @@ class memory_view::store final : public runtime::projection_view {
     }
     void put(bytes key, bytes value) override { by_key.insert_or_assign(std::move(key), std::move(value)); }
     void remove(bytes key) override { by_key.erase(key); }
+    result<void> scan(bytes_view from, bytes_view until, bool reverse,
+                      const std::function<bool(bytes_view, bytes_view)>& visit) const override {
+      auto first = by_key.lower_bound(from);
+      auto last = until.empty() ? by_key.end() : by_key.lower_bound(until);
+      while (first != last) {
+        const auto& [key, value] = reverse ? *--last : *first++;
+        if (!visit(key, value)) break;
+      }
+      return {};
+    }
 
     std::map<bytes, bytes, std::less<>> by_key;
   };
@@ -23,14 +33,10 @@ class memory_view::store final : public runtime::projection_view {
   }
   result<void> scan(bytes_view from, bytes_view until, bool reverse,
                     const std::function<bool(bytes_view, bytes_view)>& visit) const override {
-    auto first = written.by_key.lower_bound(from);
-    auto last = until.empty() ? written.by_key.end() : written.by_key.lower_bound(until);
-    while (first != last) {
-      const auto& [key, value] = reverse ? *--last : *first++;
+    return written.scan(from, until, reverse, [&](bytes_view key, bytes_view value) {
       ++rows_read;
-      if (!visit(key, value)) break;
-    }
-    return {};
+      return visit(key, value);
+    });
   }
   runtime::projection_status status() const override { return {.name = "memory", .failed = {}}; }
 

@@ -44,6 +44,17 @@ class read_model_audit::table final : public runtime::projection_rows {
     touch(key);
     rows.erase(key);
   }
+  result<void> scan(bytes_view from, bytes_view until, bool reverse,
+                    const std::function<bool(bytes_view, bytes_view)>& visit) const override {
+    auto first = rows.lower_bound(bytes(from));
+    auto last = until.empty() ? rows.end() : rows.lower_bound(bytes(until));
+    while (first != last) {
+      const auto& [key, value] = reverse ? *--last : *first++;
+      touch(key);
+      if (!visit(key, value)) break;
+    }
+    return {};
+  }
 
   read_model_rows rows;
   mutable bool touched = false;

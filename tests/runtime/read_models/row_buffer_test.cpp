@@ -72,7 +72,8 @@ struct buffer_world {
 };
 
 /// Calls `between` after each row.
-row_list scan_rows(const storage::table& table, bytes_view from = "", bytes_view until = "", bool reverse = false,
+template <class Table>
+row_list scan_rows(const Table& table, bytes_view from = "", bytes_view until = "", bool reverse = false,
                    std::size_t count_max = 1000, const std::function<void()>& between = {}) {
   row_list rows;
   const auto scanned = table.scan(from, until, reverse, [&](bytes_view key, bytes_view value) {
@@ -113,6 +114,9 @@ struct random_pages : buffer_world {
   void step() {
     auto rows = expected;
     for (auto count = random.below(5); count > 0; --count) change_row(rows);
+    CHECK((scan_rows(page) == row_list(rows.begin(), rows.end())));
+    const auto from = any_key();
+    CHECK((scan_rows(page, from, "", true) == row_list(rows.rbegin(), std::reverse_iterator(rows.lower_bound(from)))));
     if (random.below(8) == 0) return page.discard();
     page.commit();
     expected = rows;

@@ -31,6 +31,7 @@ struct caller {
   /// Optional, within a node: supplies `trace` and `correlation` where they are empty, so that the many commands of a
   /// saga share one copy. What executes or forwards a command must use the two functions below.
   std::shared_ptr<const caller> cause = {};
+  std::string roles = {};  ///< separated by spaces; empty for the system, and for a request on behalf of another user
 
   [[nodiscard]] const std::string& effective_trace() const { return cause && trace.empty() ? cause->trace : trace; }
   [[nodiscard]] const std::string& effective_correlation() const {

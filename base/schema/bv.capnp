@@ -78,7 +78,8 @@ annotation maxLength @0xb1e7c0a1d5f04008 (field) :UInt32;
 annotation pattern @0xb1e7c0a1d5f04009 (field) :Text;
 # A regular expression in RE2 syntax that must match the whole Text.
 annotation optional @0xb1e7c0a1d5f0400a (field) :Void;
-# A Text, List or struct that may be absent; std::optional in C++.
+# A field that may be absent; std::optional in C++. Limits apply only to a present value. Declare a number, Bool or enum
+# as `price :union { absent @1 :Void; value @2 :Int64 $Bv.optional; }`, with all its annotations on `value`.
 annotation key @0xb1e7c0a1d5f0400b (field) :Text;
 # On a List of structs: the Text field that must be unique among the elements.
 annotation instant @0xb1e7c0a1d5f0400c (field) :Void;

@@ -1,5 +1,7 @@
 #include "base/schema/type_builder.hpp"
 
+#include <kj/debug.h>
+
 #include <cstring>
 #include <memory>
 #include <utility>
@@ -161,13 +163,19 @@ void type_builder::resolve(capnp::Type type, field& into) {
 }
 
 field type_builder::read(capnp::StructSchema::Field member) {
+  field made;
+  made.name = member.getProto().getName().cStr();
+  made.ordinal = member.getIndex();
+  if (member.getProto().isGroup()) {
+    const auto group = member.getType().asStruct();
+    KJ_REQUIRE(is_optional_scalar(group.getProto()), "groups are not supported", made.name.c_str());
+    made.presence_slot = group.getProto().getStruct().getDiscriminantOffset();
+    member = group.getFields()[1];
+  }
   const auto proto = member.getProto();
   const auto notes = proto.getAnnotations();
-  field made;
-  made.name = proto.getName().cStr();
   made.doc = noted_text(notes, vocabulary::doc);
   made.example = noted_text(notes, vocabulary::example);
-  made.ordinal = member.getIndex();
   made.slot = proto.getSlot().getOffset();
   made.default_bits = default_bits(proto.getSlot().getDefaultValue());
   const auto type = member.getType();

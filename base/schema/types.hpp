@@ -105,6 +105,9 @@ struct field {
   bool secret = false;       ///< a text that needs the scope bv_fields:secret
   std::vector<retraction> retracted_by = {};
   std::string derived_from = {};  ///< `$Bv.derivedFrom`: the Text of the same struct that names the source
+  /// Of an optional number, Bool or enum (type_builder.hpp): the place of its union's discriminant in the data
+  /// section, in 16-bit units. A scalar from Lua can be `optional` without one; it is then 0 if it was omitted.
+  std::optional<std::uint32_t> presence_slot = {};
 };
 
 /// A struct, or a struct that is just one unnamed union: then exactly one of the fields is there.

@@ -41,8 +41,23 @@ inline std::uint64_t read_bits(kj::ArrayPtr<const kj::byte> data, const field& o
   return bits ^ of.default_bits;
 }
 
-/// `data` must be a section of the struct's own size.
+/// Whether the field is an optional scalar without a value.
+inline bool is_absent_scalar(kj::ArrayPtr<const kj::byte> data, const field& of) {
+  if (!of.presence_slot) return false;
+  std::uint16_t which = 0;
+  const auto at = sizeof(which) * *of.presence_slot;
+  if (at + sizeof(which) <= data.size()) std::memcpy(&which, data.begin() + at, sizeof(which));
+  return which != 1;
+}
+
+inline void write_presence(kj::ArrayPtr<kj::byte> data, const field& of, bool present) {
+  const std::uint16_t which = present ? 1 : 0;
+  if (of.presence_slot) std::memcpy(data.begin() + sizeof(which) * *of.presence_slot, &which, sizeof(which));
+}
+
+/// `data` must be a section of the struct's own size. An optional scalar becomes present.
 inline void write_bits(kj::ArrayPtr<kj::byte> data, const field& of, std::uint64_t bits) {
+  write_presence(data, of, true);
   bits ^= of.default_bits;
   if (of.of == kind::boolean) {
     const auto mask = static_cast<kj::byte>(1u << (of.slot % 8));
@@ -52,6 +67,12 @@ inline void write_bits(kj::ArrayPtr<kj::byte> data, const field& of, std::uint64
     const auto size = inline_size(of.of);
     std::memcpy(data.begin() + size * of.slot, &bits, size);
   }
+}
+
+/// Makes an inline field absent, or else gives it its default.
+inline void clear_bits(kj::ArrayPtr<kj::byte> data, const field& of) {
+  write_bits(data, of, of.default_bits);
+  write_presence(data, of, false);
 }
 
 inline std::uint16_t read_discriminant(kj::ArrayPtr<const kj::byte> data, const struct_type& of) {

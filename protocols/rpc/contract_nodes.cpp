@@ -7,6 +7,7 @@
 #include <set>
 
 #include "base/schema/contract_builder.hpp"
+#include "base/schema/type_builder.hpp"
 #include "base/schema/vocabulary.hpp"
 #include "protocols/rpc/wire_values.hpp"
 
@@ -38,6 +39,7 @@ class known_types {
     if (!seen_.insert(schema.getProto().getId()).second) return true;
     for (const auto field : schema.getFields()) {
       const auto type = field.getType();
+      if (field.getProto().isGroup() && schema::is_optional_scalar(type.asStruct().getProto())) continue;
       if (!field.getProto().isSlot() || !know(type.isList() ? type.asList().getElementType() : type)) return false;
     }
     return true;

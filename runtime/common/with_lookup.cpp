@@ -35,7 +35,7 @@ class type_with_lookup final : public aggregate_type {
     const replaced_facts known(ctx, lookup_);
     return rules_->handle_value(state, command, value,
                                 {ctx.now, ctx.self, ctx.version, ctx.principal, ctx.command_id, ctx.random, known,
-                                 ctx.by_operator, ctx.trace, ctx.correlation},
+                                 ctx.by_operator, ctx.trace, ctx.correlation, ctx.roles},
                                 std::move(spare));
   }
 

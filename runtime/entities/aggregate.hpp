@@ -38,6 +38,7 @@ struct context {
   bool by_operator = false;     ///< for commands with $Bv.sender(maker): the caller is an operator
   bytes_view trace = {};        ///< the command's trace (base/trace_context.hpp), or empty
   bytes_view correlation = {};  ///< the command's correlation ID, or empty
+  bytes_view roles = {};        ///< the caller's roles, separated by spaces; empty for timers and sagas
 
   /// Whether the caller may act on behalf of `maker`: it is that user, an operator, a saga or a timer.
   [[nodiscard]] bool acts_for(std::string_view maker) const {

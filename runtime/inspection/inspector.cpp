@@ -208,7 +208,8 @@ result<trial> inspector::try_out(const command_request& request) const {
                                  .command_id = request.command_id,
                                  .random = chance,
                                  .known = around_.known,
-                                 .by_operator = request.from.is_operator});
+                                 .by_operator = request.from.is_operator,
+                                 .roles = request.from.roles});
   if (!made.events && !is_refusal(made.events.error().kind)) return failure(made.events.error());
   if (!made.events || made.events->empty()) return made;
   BV_TRY(check_deletion(*type, *made.events, around_.known));

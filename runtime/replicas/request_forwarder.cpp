@@ -242,7 +242,8 @@ frames::content to_frame(std::uint64_t number, const request_forwarder::request&
                      .wants_events = asked.wants_events,
                      .link_id = asked.link.id,
                      .link_after = asked.link.after,
-                     .rejection_is_final = asked.rejection_is_final};
+                     .rejection_is_final = asked.rejection_is_final,
+                     .roles = asked.from.roles};
 }
 
 result<command_request> from_frame(frames::ask asked, timestamp now) {
@@ -251,7 +252,11 @@ result<command_request> from_frame(frames::ask asked, timestamp now) {
       .entity = std::move(entity),
       .command = std::move(asked.command),
       .command_id = std::move(asked.command_id),
-      .from = {std::move(asked.principal), std::move(asked.trace), std::move(asked.correlation), asked.by_operator},
+      .from = {.principal = std::move(asked.principal),
+               .trace = std::move(asked.trace),
+               .correlation = std::move(asked.correlation),
+               .is_operator = asked.by_operator,
+               .roles = std::move(asked.roles)},
       .deadline = now + std::chrono::milliseconds{asked.remaining_ms},
       .expected_version = asked.expects_version ? std::optional(asked.expected_version) : std::nullopt,
       .voids = std::move(asked.voids),

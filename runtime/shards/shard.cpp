@@ -281,7 +281,8 @@ void shard::execute(entity& who, admitted_command&& command) {
                                   .known = known,
                                   .by_operator = request.from.is_operator,
                                   .trace = request.from.effective_trace(),
-                                  .correlation = request.from.effective_correlation()});
+                                  .correlation = request.from.effective_correlation(),
+                                  .roles = request.from.roles});
   if (!events && needs_worker(who, events.error())) return postpone(std::move(command));
   note_decision(who, events, now);
   if (!events) {

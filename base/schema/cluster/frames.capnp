@@ -27,6 +27,7 @@ struct Ask {
   linkId @15 :UInt64 $Bv.doc("See command_link. This and the next two fields are set from feature level 6 on.");
   linkAfter @16 :UInt64;
   rejectionIsFinal @17 :Bool;
+  roles @18 :Text $Bv.doc("The caller's roles, separated by spaces.");
 }
 
 struct Look {

@@ -14,6 +14,7 @@ struct Member {
   shape @3 :UInt32 $Bv.doc("For a struct, an enum or a list's elements, the index into shapes, from 1; otherwise 0.");
   slot @4 :UInt32;
   defaultBits @5 :UInt64;
+  presence @6 :UInt32 $Bv.doc("For an optional scalar, the place of its discriminant, from 1; otherwise 0.");
 }
 
 struct Shape {

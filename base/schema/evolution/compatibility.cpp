@@ -102,7 +102,10 @@ class comparison {
     if (before.name != now.name) return report(where, "its number now means " + now.name);
     const auto old_type = type_name(before, before.of), new_type = type_name(now, now.of);
     if (old_type != new_type) return report(where, "its type was " + old_type + ", now it is " + new_type);
-    if (before.slot != now.slot) report(where, "its place in the message has changed");
+    if (before.presence_slot.has_value() != now.presence_slot.has_value())
+      return report(where, before.presence_slot ? "was optional" : "has become optional");
+    if (before.slot != now.slot || before.presence_slot != now.presence_slot)
+      report(where, "its place in the message has changed");
     if (before.default_bits != now.default_bits)
       report(where, "its default has changed, which changes stored and omitted values");
     if (before.optional != now.optional) report(where, before.optional ? "was optional" : "has become optional");

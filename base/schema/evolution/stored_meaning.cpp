@@ -32,7 +32,8 @@ class shape_list {
                                        : one.enumeration ? place_of(*one.enumeration)
                                                          : 0,
                               .slot = one.slot,
-                              .default_bits = one.default_bits});
+                              .default_bits = one.default_bits,
+                              .presence = one.presence_slot ? *one.presence_slot + 1 : 0});
     shapes_[place - 1] = std::move(made);
     return place;
   }
@@ -119,7 +120,10 @@ class comparison {
   void members(const std::string& where, const told::member& before, const told::member& now) {
     if (before.kind != now.kind || before.element != now.element || !before.shape != !now.shape)
       return misread(where, "has a different type");
-    if (before.slot != now.slot) return misread(where, "has a different position in the message");
+    if ((before.presence == 0) != (now.presence == 0))
+      return misread(where, before.presence == 0 ? "has become optional" : "is no longer optional");
+    if (before.slot != now.slot || before.presence != now.presence)
+      return misread(where, "has a different position in the message");
     if (before.default_bits != now.default_bits)
       misread(where, "has a different default, which changes every omitted value");
     if (before.shape != 0) shapes(where, before.shape, now.shape, is_enum(before));

@@ -70,7 +70,7 @@ std::string write_present(const field& member, const std::string& value) {
           "{} }}",
           member.accessor, value, value, one);
     }
-    default: return fmt::format("to.set{}({});", member.accessor, wire_value(member.of, value));
+    default: return fmt::format("to.{}({});", member.setter(), wire_value(member.of, value));
   }
 }
 
@@ -111,7 +111,7 @@ std::string read_scalar(const type& of, const std::string& from, const std::stri
 }
 
 std::string read_field(const field& member, const std::string& place) {
-  const auto getter = fmt::format("from.get{}()", member.accessor);
+  const auto getter = "from." + member.getter();
   if (member.of.of != kind::list) return read_scalar(member.of, getter, place);
   const auto& element = member.of.element[0];
   std::string add;
@@ -141,8 +141,8 @@ void define_read(std::string& out, const structure& one) {
   }
   for (const auto& member : one.fields) {
     if (member.optional)
-      out += fmt::format("  if (from.has{}()) {{ auto& present = to.{}.emplace(); {} }} else to.{}.reset();\n",
-                         member.accessor, member.cpp, read_field(member, "present"), member.cpp);
+      out += fmt::format("  if (from.{}) {{ auto& present = to.{}.emplace(); {} }} else to.{}.reset();\n",
+                         member.presence_test(), member.cpp, read_field(member, "present"), member.cpp);
     else {
       if (member.of.of == kind::list) out += fmt::format("  to.{}.clear();\n", member.cpp);
       out += "  " + read_field(member, "to." + member.cpp) + "\n";

@@ -10,6 +10,7 @@
 #include <string>
 
 #include "base/schema/generator/emit.hpp"
+#include "base/schema/generator/flat_nodes.hpp"
 #include "base/schema/generator/rules.hpp"
 
 namespace {
@@ -30,9 +31,10 @@ void generate() {
   const auto request = message.getRoot<capnp::schema::CodeGeneratorRequest>();
   std::vector<capnp::schema::Node::Reader> nodes;
   for (auto node : request.getNodes()) nodes.push_back(node);
+  const bv::generator::flat_nodes flat(nodes);
   for (auto requested : request.getRequestedFiles()) {
-    bv::generator::check_rules(requested, nodes);
-    const auto file = bv::generator::read_file(requested, nodes);
+    bv::generator::check_rules(requested, flat.nodes());
+    const auto file = bv::generator::read_file(requested, flat.nodes());
     const auto base = file.path.substr(0, file.path.rfind('.'));
     write_file(base + ".hpp", bv::generator::emit_header(file));
     write_file(base + ".wire.hpp", bv::generator::emit_wire_header(file));

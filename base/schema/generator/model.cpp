@@ -178,7 +178,10 @@ class reader {
 
   field read_field(const cs::Node::Reader& node, const cs::Field::Reader& member) const {
     const std::string name = member.getName().cStr();
-    if (!member.isSlot()) refuse(node, name, "groups are not supported");
+    if (!member.isSlot())
+      refuse(node, name,
+             "groups are not supported, except for an optional number, Bool or enum without a default: " + name +
+                 " :union { absent @N :Void; value @M :TYPE $Bv.optional; }");
     const auto notes = member.getAnnotations();
     field made;
     made.name = name;
@@ -201,9 +204,6 @@ class reader {
     }
     if (auto v = annotation(notes, words::replaced_by)) made.replaced_by = v->getText().cStr();
     made.optional = annotation(notes, words::optional).has_value();
-    if (made.optional && made.of.of != kind::text && made.of.of != kind::list && made.of.of != kind::structure &&
-        made.of.of != kind::data)
-      refuse(node, name, "$optional applies only to a Text, a List or a struct");
     if (annotation(notes, words::entity_id))
       made.bounds = {{}, {}, 1, words::entity_id_size_max, words::entity_id_pattern};
     if (auto v = annotation(notes, words::min)) made.bounds.min = v->getInt64();

@@ -41,6 +41,21 @@ struct field {
   std::string initial;  ///< C++ expression of an explicit default; empty for zero
   limits bounds;
   std::string replaced_by;  ///< of an event: the name of its successor in the schema
+
+  /// Whether the schema declares it as a union of `absent` and `value`.
+  [[nodiscard]] bool is_optional_scalar() const {
+    return optional && (of.of < kind::text || of.of == kind::enumeration);
+  }
+  /// The calls on Cap'n Proto's reader and builder.
+  [[nodiscard]] std::string getter() const {
+    return "get" + accessor + (is_optional_scalar() ? "().getValue()" : "()");
+  }
+  [[nodiscard]] std::string setter() const {
+    return is_optional_scalar() ? "get" + accessor + "().setValue" : "set" + accessor;
+  }
+  [[nodiscard]] std::string presence_test() const {
+    return is_optional_scalar() ? "get" + accessor + "().isValue()" : "has" + accessor + "()";
+  }
 };
 
 struct structure {

@@ -68,6 +68,10 @@ class message_draft {
   /// Fills a $generated field, unless the client gives it.
   void set_generated(std::string_view field, std::string_view text) { given_.push_back({field, text, origin::server}); }
 
+  /// For a body that holds a message's own values, as Lua handlers pass them on. Limits then do not apply to a personal
+  /// text, which is encrypted, nor to the 0 that stands for an omitted integer without a `presence_slot`.
+  void accept_stored_values() { accepts_stored_values_ = true; }
+
   /// A field that both the body and the path give must have the same value in both: else `conflicting_field`.
   [[nodiscard]] result<bytes> finish() const;
 
@@ -82,6 +86,7 @@ class message_draft {
   const struct_type* type_;
   const field* member_ = nullptr;
   bool null_empties_ = false;
+  bool accepts_stored_values_ = false;
   std::string_view body_;
   const json_node* parsed_body_ = nullptr;
   std::vector<given_field> given_;
@@ -89,6 +94,8 @@ class message_draft {
 
 /// A JSON object as a message.
 result<bytes> to_message(const struct_type& type, std::string_view json);
+/// The same with message_draft::accept_stored_values().
+result<bytes> to_stored_message(const struct_type& type, std::string_view json);
 
 /// How moments are written.
 enum class instants : std::uint8_t {

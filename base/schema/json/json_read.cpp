@@ -57,10 +57,15 @@ class assignment {
 
 bool is_null(const json_node* node) { return node && node->of == json_node::type::null; }
 
+bool stands_for_omitted(const field& of, const json_node& node) {
+  return of.optional && !of.presence_slot && node.of == json_node::type::integer && node.integer == 0 &&
+         is_integer(of.of);
+}
+
 class writer {
  public:
   /// `null_empties`: in the outermost struct null takes a value away, because leaving it out keeps it.
-  explicit writer(bool null_empties) : null_empties_(null_empties) {}
+  writer(bool null_empties, bool stored_values) : null_empties_(null_empties), stored_values_(stored_values) {}
 
   /// `node` may be null: then everything has its default.
   result<void> write_struct(capnp::AnyStruct::Builder to, const struct_type& type, const json_node* node,
@@ -102,7 +107,7 @@ class writer {
       if (!node && of.required && complete) return at(here, "missing_field", "is required");
       if (!is_inline(of.of)) {
         BV_TRY(write_pointer(pointers[of.slot], of, node, here));
-      } else if (node) {
+      } else if (node && !(stored_values_ && stands_for_omitted(of, *node))) {
         const auto bits = read_inline(of, of.of, *node);
         if (!bits) return at(here, bits.error());
         write_bits(data, of, *bits);
@@ -161,7 +166,8 @@ class writer {
       if (!data->empty() || of.optional) to.setAs<capnp::Data>(data_reader(*data));
       return {};
     }
-    const auto text = read_text(of, node);
+    const bool is_encrypted = stored_values_ && of.personal && node.of == json_node::type::text;
+    const auto text = is_encrypted ? result<std::string_view>(node.text) : read_text(of, node);
     if (!text) return at(place, text.error());
     // As the generated write(): what is empty takes no room.
     if (!text->empty() || of.optional) set_text(to.initAs<capnp::Text>(static_cast<unsigned>(text->size())), *text);
@@ -272,7 +278,7 @@ class writer {
     return {reinterpret_cast<const kj::byte*>(data.data()), data.size()};
   }
 
-  const bool null_empties_;
+  const bool null_empties_, stored_values_;
   std::size_t words_ = 0;
 };
 
@@ -354,7 +360,7 @@ message_draft::message_draft(const aggregate_contract& contract, const command_t
 result<bytes> message_draft::finish() const {
   BV_ASSIGN(const auto tape, json_tape::parse(blank(body_) ? std::string_view("{}") : body_));
   const auto& body = parsed_body_ ? *parsed_body_ : tape.root();
-  writer to(null_empties_);
+  writer to(null_empties_, accepts_stored_values_);
   assignment given(type_->fields().size());
   BV_TRY(to.assign(*type_, body, given, {}));
   std::vector<json_node> made;
@@ -379,6 +385,13 @@ result<bytes> message_draft::finish() const {
 
 result<bytes> to_message(const struct_type& type, std::string_view json) {
   message_draft draft(type);
+  draft.set_body(json);
+  return draft.finish();
+}
+
+result<bytes> to_stored_message(const struct_type& type, std::string_view json) {
+  message_draft draft(type);
+  draft.accept_stored_values();
   draft.set_body(json);
   return draft.finish();
 }

@@ -175,6 +175,7 @@ result<void> append_message(std::string& out, bytes_view message, Write write) {
 }  // namespace
 
 bool is_absent(const field& of, capnp::AnyStruct::Reader in) {
+  if (of.presence_slot) return is_absent_scalar(in.getDataSection(), of);
   if (is_inline(of.of)) return of.instant && read_bits(in.getDataSection(), of) == 0;
   return of.optional && pointer_of(in, of).isNull();
 }

@@ -209,7 +209,7 @@ json::object component_schemas::member_schema(const field& of, role as) {
 json::object component_schemas::parameter_schema(const field& of) {
   auto schema = value_schema(of, of.of, {writer::client});
   if (!of.example.empty()) schema["examples"] = json::array{example_of(of)};
-  if (is_inline(of.of) && !of.instant && !of.required) schema["default"] = default_of(of);
+  if (is_inline(of.of) && !of.instant && !of.required && !of.presence_slot) schema["default"] = default_of(of);
   return schema;
 }
 

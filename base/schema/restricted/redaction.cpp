@@ -84,7 +84,7 @@ class visible_copier {
     for (const auto& member : type.fields()) {
       if (type.is_union() && member.ordinal != selected) continue;
       if (is_inline(member.of)) {
-        if (is_hidden(type, from, member)) write_bits(to.getDataSection(), member, member.default_bits);
+        if (is_hidden(type, from, member)) clear_bits(to.getDataSection(), member);
         continue;
       }
       const auto value = pointer_of(from, member);

@@ -234,7 +234,7 @@ void door::query(const caller& who, const schema::query_contract& which, bytes p
       [query = parts_->node.queries.at(number), parameters = std::move(parameters), who, keys = parts_->keys,
        redaction = parts_->source.redaction, now = parts_->now, signals = parts_->guarded.signals, wanted,
        checked = entities(), is_blocked = parts_->node.is_blocked]() -> result<bytes> {
-        runtime::asking from{{.principal = who.principal(), .source = who.source()}, now()};
+        runtime::asking from{{.principal = who.principal(), .source = who.source(), .roles = who.role_names()}, now()};
         from.accepts_stale = wanted == runtime::consistency::stale;
         from.grants = [&](std::string_view scope) { return holds(who.scopes(), scope); };
         from.signals = [&](const entity_key& entity, std::string_view name) {

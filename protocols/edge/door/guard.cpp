@@ -126,6 +126,7 @@ result<void> guard::parts::sign(const caller& who, const element& what, runtime:
   if (with.vets) BV_TRY(with.vets(who, request));
   request.from.principal = who.signature();
   request.from.source = who.source();
+  request.from.roles = who.role_names();
   request.from.is_operator = who.is_operator() && what.command->sender != schema::sender::anybody;
   return {};
 }

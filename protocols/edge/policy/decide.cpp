@@ -71,7 +71,8 @@ class evaluation {
       const auto* const outer = what.path.size() > 1 ? what.path[what.path.size() - 2]->structure : nullptr;
       if (outer && outer->is_union())
         return of_number(schema::read_discriminant(in->getDataSection(), *outer) == field.ordinal);
-      return of_number(!pointer_of(*in, field).isNull());
+      return of_number(is_inline(field.of) ? !schema::is_absent_scalar(in->getDataSection(), field)
+                                           : !pointer_of(*in, field).isNull());
     }
     if (!is_inline(field.of)) return of_text(schema::read_text(*in, field));
     const auto bits = schema::read_bits(in->getDataSection(), field);

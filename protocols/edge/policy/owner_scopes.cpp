@@ -27,7 +27,7 @@ void add_owner_scope_of_value(const schema::enum_type& type, std::uint64_t value
 void add_used_owner_scopes(const schema::struct_type& type, capnp::AnyStruct::Reader value, owner_scope_set& found) {
   for (const auto& field : type.fields()) {
     if (type.is_union() && &field != &schema::member_of(type, value)) continue;
-    if (field.of == schema::kind::enumeration)
+    if (field.of == schema::kind::enumeration && !schema::is_absent_scalar(value.getDataSection(), field))
       add_owner_scope_of_value(*field.enumeration, schema::read_bits(value.getDataSection(), field), found);
     if (schema::is_inline(field.of)) continue;
     const auto pointer = schema::pointer_of(value, field);

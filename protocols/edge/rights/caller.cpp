@@ -64,6 +64,13 @@ bool bearer::revoked() const {
   return std::ranges::any_of(rests_on, [](const revocation& one) { return one->load(std::memory_order_relaxed); });
 }
 
+std::string caller::role_names() const {
+  if (acts_for_another()) return {};
+  std::string names = is_operator_ && std::ranges::count(is_->roles, "admin") == 0 ? "admin" : "";
+  for (const auto& role : is_->roles) names.append(names.empty() ? "" : " ").append(role);
+  return names;
+}
+
 std::string caller::signature() const { return bv::signature{principal_, actor()}.text(); }
 
 bool caller::is_anonymous_or_guest() const {

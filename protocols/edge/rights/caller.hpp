@@ -70,6 +70,8 @@ class caller {
   [[nodiscard]] const std::string& address() const { return address_; }
   /// He runs his tenant: by the role admin, or, where names are believed, by `[auth] operators`.
   [[nodiscard]] bool is_operator() const { return is_operator_; }
+  /// As handlers see them (runtime::caller::roles). An operator always has the role admin.
+  [[nodiscard]] std::string role_names() const;
   /// Such a client can get a new identity at no cost, so only its address bounds it.
   [[nodiscard]] bool is_anonymous_or_guest() const;
   /// From then on he is nobody; 0: never.

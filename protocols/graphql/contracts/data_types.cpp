@@ -20,8 +20,8 @@ void append_value_name(std::string& out, const named_type& type, std::uint64_t o
 
 resolver enum_of(const schema::field& of, const named_type& type) {
   return {[&of, &type](std::string& out, const subject& on) {
-    if (of.of != kind::list) return append_value_name(out, type, read_bits(on.stored.getDataSection(), of));
     if (is_absent(of, on.stored)) return append_text(out, {});
+    if (of.of != kind::list) return append_value_name(out, type, read_bits(on.stored.getDataSection(), of));
     out += '[';
     for (const auto one : pointer_of(on.stored, of).getAs<capnp::List<std::uint16_t>>())
       append_value_name(out += out.back() == '[' ? "" : ",", type, one);
@@ -59,7 +59,8 @@ std::string_view wraps_in_answers(const schema::field& of) {
 }
 
 std::string preset_of(const schema::field& of, const named_type& type) {
-  if (!is_inline(of.of) || of.required || of.instant || (of.default_bits == 0 && !of.enumeration)) return {};
+  if (!is_inline(of.of) || of.required || of.instant || of.presence_slot || (of.default_bits == 0 && !of.enumeration))
+    return {};
   if (of.enumeration) return type.values[of.default_bits].name;
   std::string literal;
   append_field_json(literal, of, {}, schema::instants::exact);

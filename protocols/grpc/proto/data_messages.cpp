@@ -18,7 +18,7 @@ std::string free_name(const proto_message& in, std::string name) {
 
 std::string doc_of(const schema::field& of) {
   auto without = of.if_absent;
-  if (without.empty() && has_presence(of) && is_inline(of.of))
+  if (without.empty() && has_presence(of) && is_inline(of.of) && !of.presence_slot)
     append_field_json(without, of, {}, schema::instants::exact);
   return of.doc + (without.empty() ? "" : (of.doc.empty() ? "If omitted: " : " If omitted: ") + without + '.');
 }

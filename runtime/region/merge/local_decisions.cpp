@@ -154,7 +154,8 @@ result<std::vector<encoded_event>> local_decisions::run_rules(const command& cmd
                     .known = known,
                     .by_operator = request.from.is_operator,
                     .trace = request.from.effective_trace(),
-                    .correlation = request.from.effective_correlation()};
+                    .correlation = request.from.effective_correlation(),
+                    .roles = request.from.roles};
   const auto name = [&] { return describe_command(cmd.type->contract(), request.entity, request.command); };
   auto events = run_user_code(name, [&]() -> result<std::vector<encoded_event>> {
     BV_ASSIGN(const auto state, cmd.type->decode(current.state));

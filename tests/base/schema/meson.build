@@ -2,7 +2,7 @@ subdir('fixtures')
 
 unit_tests += {'schema': {'program': 'base', 'suite': 'base/schema',
   'sources': files('hostile_test.cpp', 'foreign/published_path_test.cpp', 'round_trip_test.cpp', 'valid_text_test.cpp',
-    'evolution/compatibility_test.cpp', 'json/envelope_test.cpp', 'json/json_write_test.cpp'),
+    'evolution/compatibility_test.cpp', 'json/envelope_test.cpp', 'json/json_write_test.cpp', 'optional_scalar_test.cpp'),
   'with_shop': files('contract_test.cpp', 'event_names_test.cpp', 'evolution_test.cpp', 'generated_test.cpp', 'json/json_read_test.cpp',
     'openapi/openapi_test.cpp', 'tables/event_table_test.cpp')}}
 

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "base/schema/contract_builder.hpp"
+#include "base/schema/generator/flat_nodes.hpp"
 #include "base/schema/generator/model.hpp"
 #include "base/schema/generator/rules.hpp"
 #include "base/schema/shared_contracts.hpp"
@@ -95,6 +96,9 @@ class tree_file final : public capnp::SchemaFile {
 void add_nodes(capnp::ParsedSchema of, std::vector<capnp::schema::Node::Reader>& to) {
   to.push_back(of.getProto());
   for (auto nested : of.getAllNested()) add_nodes(nested, to);
+  if (!of.getProto().isStruct()) return;
+  for (auto member : of.asStruct().getFields())
+    if (member.getProto().isGroup()) to.push_back(member.getType().asStruct().getProto());
 }
 
 /// Throws as the generator does.
@@ -103,8 +107,9 @@ generator::file checked(capnp::ParsedSchema file, const std::vector<capnp::schem
   auto requested = message.initRoot<capnp::schema::CodeGeneratorRequest::RequestedFile>();
   requested.setId(file.getProto().getId());
   requested.setFilename(file.getProto().getDisplayName());
-  generator::check_rules(requested, nodes);
-  return generator::read_file(requested, nodes);
+  const generator::flat_nodes flat(nodes);
+  generator::check_rules(requested, flat.nodes());
+  return generator::read_file(requested, flat.nodes());
 }
 
 capnp::StructSchema root_of(capnp::ParsedSchema file, const std::string& name, bool is_union) {

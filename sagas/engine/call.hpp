@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstdint>
 #include <memory>
 #include <optional>
 #include <string>
@@ -16,6 +17,32 @@
 
 namespace bv::sagas {
 
+/// What a workflow does when a child has failed and has no restarts left.
+enum class child_failure : std::uint8_t {
+  compensate,  ///< the call fails
+  proceed,     ///< the call succeeds without an output, and its status says how the child ended
+  escalate     ///< the workflow is parked, so that an operator decides
+};
+
+/// What happens to a child that is still running when its parent's iteration ends.
+enum class parent_end : std::uint8_t {
+  cancel_if_compensated,  ///< it keeps running if the parent completes or continues
+  cancel,
+  abandon  ///< it always keeps running
+};
+
+/// How a workflow supervises a child.
+struct supervision {
+  std::uint16_t restarts_max = 0;  ///< a child that ends `compensated` runs again under its ID, this often at most
+  child_failure on_failure = child_failure::compensate;
+  parent_end on_parent_end = parent_end::cancel_if_compensated;
+  bool waits = true;  ///< false: the call succeeds once the child has started
+
+  friend bool operator==(const supervision&, const supervision&) = default;
+};
+
+inline constexpr std::uint16_t child_restarts_max = 1000;
+
 /// One thing that a step asks of somebody else. A value: which calls a step makes is a pure function of the
 /// saga's input and of what it has learnt so far.
 struct call {
@@ -27,7 +54,8 @@ struct call {
     saga_cancel,  ///< the same, and cancels it if it still can be
     http,         ///< an http_request to a service (http/http_call.hpp)
     query,        ///< `name` is the query's, `body` its parameters
-    state         ///< reads the state of an entity
+    state,        ///< reads the state of an entity
+    code          ///< runs the workflow's own code that is called `name` (workflow::execute); the result is JSON
   };
 
   struct named_signal {
@@ -35,9 +63,9 @@ struct call {
   };
 
   target to = target::entity;
-  std::string name;                            ///< aggregate type, service or definition
-  std::string id;                              ///< of the entity; for a saga, the business id
-  bytes body;                                  ///< command, request, input, or the reason of a cancel
+  std::string name = {};                       ///< aggregate type, service or definition
+  std::string id = {};                         ///< of the entity; for a saga, the business id
+  bytes body = {};                             ///< command, request, input, or the reason of a cancel
   std::shared_ptr<const call> otherwise = {};  ///< of a reaction: what is to be done if this is refused; null: nothing
   std::string command_id = {};                 ///< of a redriven reaction; empty: derived from the saga and the step
   std::shared_ptr<const error> fault = {};     ///< see failed_call()
@@ -47,6 +75,8 @@ struct call {
   std::string label = {};                      ///< the command, or an HTTP method and path: part of a step's signature
   decoded_value value = {};                    ///< of a command: see runtime::command_request::value
   bool blocks_later_calls = false;             ///< the later calls of its step start only once it has succeeded
+  bool needs_result = false;                   ///< see compensation_from_result()
+  supervision child = {};                      ///< of a workflow's start
 };
 
 /// What a step function returns if it cannot build its call. A fault of kind `internal` parks the saga; any other
@@ -57,10 +87,16 @@ inline call failed_call(error fault) {
   return made;
 }
 
-/// Whether the call is made to another saga, whose end is then its result.
-inline bool awaits_saga(const call& asked) {
+/// Stands for a compensation that a workflow can build only from its call's result. See
+/// workflow_session::plan_compensation().
+inline call compensation_from_result() { return {.needs_result = true}; }
+
+inline bool targets_saga(const call& asked) {
   return asked.to == call::target::saga || asked.to == call::target::saga_end || asked.to == call::target::saga_cancel;
 }
+
+/// Whether the call is made to another saga, whose end is then its result.
+inline bool awaits_saga(const call& asked) { return targets_saga(asked) && asked.child.waits; }
 
 /// A command to an aggregate: `to<inventory::contract>(line.sku, inventory::reserve{…})`.
 template <class Contract, class Command>

@@ -33,7 +33,7 @@ bool story::was_rejected(step_name step) const {
   return found != now_.steps.end() && !found->refused.empty();
 }
 
-definitions::definitions(std::vector<definition> all) {
+definitions::definitions(std::vector<definition> all, saga_settings settings) : settings_(settings) {
   for (auto& one : all) {
     BV_ASSERT(one.steps.empty() == (one.function != nullptr), "a saga has either steps or a function");
     BV_ASSERT(one.version > 0, "versions of a definition count from 1");

@@ -15,6 +15,7 @@
 #include "base/schema/sagas/saga.hpp"
 #include "sagas/engine/call.hpp"
 #include "sagas/engine/resilience/retry.hpp"
+#include "sagas/engine/saga_settings.hpp"
 
 namespace bv::sagas {
 
@@ -96,6 +97,7 @@ struct step {
   std::string pending_code = {};         ///< a rejection with this code is retried
   std::string wake_signal = {};          ///< ends the pause before the next attempt
   bool returns_faults = false;           ///< of a workflow: a failed call becomes an outcome
+  bool is_race = false;                  ///< of a workflow: the first successful call ends the step
 };
 
 /// When a saga's progress reaches the journal.
@@ -137,6 +139,12 @@ struct definition {
   duration slow_after{};
   /// The fields of the JSON input, from which the explorer generates inputs. Null: they are not declared.
   std::function<const schema::struct_type&()> input_type = {};
+  /// A run's owner may read its published status and its outcome.
+  bool owner_can_read = false;
+  /// Any user with the scope `saga:signal` may start a run, and becomes its owner.
+  bool users_can_start = false;
+  /// Of a workflow: an ended run starts again for a start with a signal, and for the signals that it has not read.
+  bool repeatable = false;
 };
 
 /// The deadline of a saga that declares none: base_deadline, plus the step timeouts if those do not fit into it.
@@ -152,13 +160,16 @@ result<void> check_resumable(const definition* saga, const run::state& stored);
 
 /// Calls that one step of one run may make.
 inline constexpr std::size_t calls_per_step_max = 1000;
+/// The default of saga_settings::request_size_bytes_max().
 inline constexpr std::size_t input_size_bytes_max = std::size_t{256} << 10;
 
 /// The definitions of a node, by name and version.
 class definitions {
  public:
   definitions() = default;
-  explicit definitions(std::vector<definition> all);
+  explicit definitions(std::vector<definition> all, saga_settings settings = {});
+
+  [[nodiscard]] const saga_settings& settings() const { return settings_; }
 
   /// Version 0 gives the newest that is not dormant; null if there is none.
   [[nodiscard]] const definition* find(std::string_view name, std::uint32_t version = 0) const;
@@ -167,6 +178,7 @@ class definitions {
 
  private:
   std::map<std::string, std::map<std::uint32_t, definition>, std::less<>> by_name_;
+  saga_settings settings_;
 };
 
 /// A call of a step with its place in it.

@@ -27,6 +27,7 @@ struct engine_metrics {
   runtime::counter replays;   ///< workflow functions that were run again from the start of their history
   runtime::counter continuations;
   runtime::counter function_retries;  ///< temporary failures to run a workflow's function
+  runtime::counter unread_signals;    ///< that were still pending when their run ended
 };
 
 /// Runs a query for a saga once the read models are current. Must not block; responds once, on any thread.
@@ -56,6 +57,7 @@ struct engine_options {
   query_runner queries = {};
   callback_url_maker callback_url = {};
   secret_source draw_secret = {};
+  saga_settings settings = {};
 };
 
 std::shared_ptr<engine_parts> make_engine(engine_options options);

@@ -104,7 +104,7 @@ class saga_aggregate final : public runtime::aggregate_type {
 
 std::shared_ptr<engine_parts> make_engine(engine_options options) {
   auto made = std::make_shared<engine_parts>();
-  made->known = definitions(std::move(options.definitions));
+  made->known = definitions(std::move(options.definitions), options.settings);
   for (auto& service : options.services) {
     const auto name = service->name();
     made->services.emplace(name, std::move(service));

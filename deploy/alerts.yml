@@ -165,8 +165,18 @@ groups:
           runbook_url: "{{ $externalLabels.bitvelocity_docs }}docs/operating/runbooks.md#bitvelocitysagaparked"
           summary: A saga is parked and needs an operator
           description: >-
-            Run `bv deadletters list`, fix the cause, then redrive or discard the saga.
-            See docs/operating/troubleshooting.md.
+            Run `bv deadletters list`, fix the cause, then repair the saga.
+            See docs/operating/repairing-runs.md.
+
+      - alert: BitVelocitySignalUnread
+        expr: increase(bv_saga_unread_signals_total[1h]) > 0
+        labels: {severity: warning}
+        annotations:
+          runbook_url: "{{ $externalLabels.bitvelocity_docs }}docs/operating/runbooks.md#bitvelocitysignalunread"
+          summary: A saga ended without reading a signal that it had accepted
+          description: >-
+            The log of {{ $labels.instance }} names the run. `bv get saga/ID` shows the signals.
+            See docs/concepts/workflows.md.
 
       # A node counts missed times as it starts, before its first scrape, so increase() alone would overlook them.
       - alert: BitVelocityScheduleNotRun

@@ -16,6 +16,7 @@ tests:
       - {series: 'bv_disk_free_bytes{job="bitvelocity", instance="a"}', values: 300-0.1x120}  # 144 a day
       - {series: 'bv_certificate_end_timestamp_seconds{job="bitvelocity", instance="a", certificate="cluster"}', values: 1303200x120}  # 15 days
       - {series: 'bv_sagas_total{job="bitvelocity", instance="a", outcome="parked"}', values: 3x120}
+      - {series: 'bv_saga_unread_signals_total{job="bitvelocity", instance="a"}', values: 3x120}
       - {series: 'bv_sagas_total{job="bitvelocity", instance="a", outcome="completed"}', values: 0+60x120}
       - {series: 'bv_warning{job="bitvelocity", instance="a", code="mock_payments"}', values: 1x120}
       - {series: 'bv_warning{job="bitvelocity", instance="a", code="provider_key_refused"}', values: 0x120}
@@ -52,6 +53,7 @@ tests:
       - {series: 'bv_certificate_end_timestamp_seconds{instance="certificate, 13 days", certificate="rpc"}', values: 1130400x120}
       - {series: 'bv_certificate_end_timestamp_seconds{instance="certificate, 1 day", certificate="rpc"}', values: 93600x120}
       - {series: 'bv_sagas_total{instance="parked", outcome="parked"}', values: 3x100 4x20}
+      - {series: 'bv_saga_unread_signals_total{instance="unread"}', values: 3x100 4x20}
       - {series: 'bv_schedule_times_total{instance="schedule", outcome="failed"}', values: 3x100 4x20}
       - {series: 'bv_schedule_times_total{instance="restarted", outcome="missed"}', values: 2x120}
       - {series: 'process_start_time_seconds{instance="restarted"}', values: 0x100 6000x20}
@@ -92,6 +94,7 @@ tests:
           - {labels: '{alertname="BitVelocityCertificateEndsSoon", instance="certificate, 1 day"}', value: 1}
           - {labels: '{alertname="BitVelocityCertificateEnds", instance="certificate, 1 day"}', value: 1}
           - {labels: '{alertname="BitVelocitySagaParked", instance="parked"}', value: 1}
+          - {labels: '{alertname="BitVelocitySignalUnread", instance="unread"}', value: 1}
           - {labels: '{alertname="BitVelocityScheduleNotRun", instance="schedule"}', value: 1}
           - {labels: '{alertname="BitVelocityScheduleNotRun", instance="restarted"}', value: 1}
           - {labels: '{alertname="BitVelocityPaymentKeyFailed", instance="wrong key"}', value: 1}

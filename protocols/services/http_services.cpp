@@ -16,6 +16,7 @@
 #include "protocols/http_client/guard.hpp"
 #include "protocols/services/settings.hpp"
 #include "sagas/engine/http/http_call.hpp"
+#include "sagas/engine/saga_settings.hpp"
 
 namespace bv::services {
 namespace {
@@ -90,6 +91,7 @@ struct http_services::transport {
   transport(const config::values& config, const runtime::clock& clock, runtime::note_handler log)
       : time(clock),
         notes(std::move(log)),
+        response_size_bytes_max(config.of<sagas::saga_settings>().response_size_bytes_max()),
         secrets(config.of<access::vault_settings>(), config.of<access::settings>().authority,
                 [this](const error& problem) { warn({}, problem); }) {}
 
@@ -123,6 +125,7 @@ struct http_services::transport {
 
   const runtime::clock& time;
   const runtime::note_handler notes;
+  const std::size_t response_size_bytes_max;  ///< of the body
   sagas::guarded<std::map<std::string, timestamp>> next_warning;
   access::secrets secrets;
   std::shared_mutex closing;
@@ -175,11 +178,12 @@ class http_services::adapter final : public sagas::external_service {
     const auto status = received.status;
     if (received.body_error && status < 300) {
       if (received.body_error->context == http_client::body_too_large)
-        return failure(sagas::response_too_large(name_, request));
+        return failure(sagas::response_too_large(name_, request, transport_->response_size_bytes_max));
       return failure(failure_of(*received.body_error));
     }
-    auto outcome = sagas::classify_response(
-        name_, request, response_of(std::move(received), sent, transport_->time.now()), earlier_outcome_unknown);
+    auto outcome =
+        sagas::classify_response(name_, request, response_of(std::move(received), sent, transport_->time.now()),
+                                 earlier_outcome_unknown, transport_->response_size_bytes_max);
     if (!outcome && sagas::needs_operator(status)) transport_->warn(name_, outcome.error());
     return outcome;
   }
@@ -211,7 +215,7 @@ http_services::http_services(const config::values& config, const runtime::clock&
   const auto& outbound = config.of<http_client::outbound_settings>();
   for (const auto& [name, service] : declared) {
     const http_client::options options{.within = service.timeout,
-                                       .body_size_bytes_max = sagas::http_response_body_size_bytes_max,
+                                       .body_size_bytes_max = transport_->response_size_bytes_max,
                                        .authority = service.authority,
                                        .needs_body = false,
                                        .proxy = outbound.proxy,

@@ -9,6 +9,7 @@
 #include "protocols/http/places.hpp"
 #include "protocols/services/settings.hpp"
 #include "sagas/engine/http/callback.hpp"
+#include "sagas/engine/saga_settings.hpp"
 
 namespace bv::services {
 namespace {
@@ -22,10 +23,10 @@ error as_response(error rejection) {
   return {error_kind::overloaded, rejection.code, rejection.message, {}, 1000};
 }
 
-result<void> check_payload(std::string_view body) {
-  if (body.size() > sagas::callback_payload_size_bytes_max)
+result<void> check_payload(std::string_view body, std::size_t size_bytes_max) {
+  if (body.size() > size_bytes_max)
     return failure(error_kind::too_large, "callback_payload_too_large",
-                   "the body must not exceed " + std::to_string(sagas::callback_payload_size_bytes_max) + " bytes");
+                   "the body must not exceed " + std::to_string(size_bytes_max) + " bytes");
   if (!schema::is_utf8(body) || body.find('\0') != std::string_view::npos)
     return failure(error_kind::invalid, "callback_payload_invalid",
                    "the body must be UTF-8 text without NUL characters");
@@ -38,7 +39,8 @@ result<void> check_payload(std::string_view body) {
 class callback_endpoint final : public http::endpoint {
  public:
   /// `limits` may be null.
-  callback_endpoint(runtime::gateway& entities, edge::throttle* limits) : entities_(entities), limits_(limits) {}
+  callback_endpoint(runtime::gateway& entities, edge::throttle* limits, std::size_t payload_size_bytes_max)
+      : entities_(entities), limits_(limits), payload_size_bytes_max_(payload_size_bytes_max) {}
 
   std::string_view media_type() const override { return {}; }
   http::visitors is_for() const override { return http::visitors::anybody; }
@@ -51,7 +53,8 @@ class callback_endpoint final : public http::endpoint {
       return response.fail(taken.error());
     const auto target = sagas::parse_callback(call.values[0], call.values[1], call.values[2]);
     if (!target) return response.fail(unknown_callback());
-    if (const auto valid = check_payload(call.asked.body); !valid) return response.fail(valid.error());
+    if (const auto valid = check_payload(call.asked.body, payload_size_bytes_max_); !valid)
+      return response.fail(valid.error());
 
     auto request = sagas::callback_request(*target, std::string(call.asked.body));
     request.from.trace = response.from().trace;
@@ -68,11 +71,13 @@ class callback_endpoint final : public http::endpoint {
  private:
   runtime::gateway& entities_;
   edge::throttle* const limits_;
+  const std::size_t payload_size_bytes_max_;
 };
 
 class callback_service final : public edge::service {
  public:
-  explicit callback_service(http::places& http) : http_(http) {}
+  callback_service(http::places& http, const sagas::saga_settings& settings)
+      : http_(http), payload_size_bytes_max_(settings.response_size_bytes_max()) {}
 
   result<void> equip(edge::node_behind& node, edge::door_options& options) override {
     entities_ = &node.entities;
@@ -83,12 +88,14 @@ class callback_service final : public edge::service {
   result<void> serve(edge::door&) override {
     const auto path = std::string(sagas::callback_path_prefix) + "{tenant}/{saga}/{secret}";
     for (const auto method : {http::method::post, http::method::put})
-      BV_TRY(http_.routes.add(method, path, std::make_unique<callback_endpoint>(*entities_, limits_.get())));
+      BV_TRY(http_.routes.add(method, path,
+                              std::make_unique<callback_endpoint>(*entities_, limits_.get(), payload_size_bytes_max_)));
     return {};
   }
 
  private:
   http::places& http_;
+  const std::size_t payload_size_bytes_max_;
   runtime::gateway* entities_ = nullptr;
   std::shared_ptr<edge::throttle> limits_;
 };
@@ -99,7 +106,8 @@ edge::protocol protocol() {
   return {.name = "services",
           .settings = table(),
           .make = [](const edge::environment& environment) -> std::unique_ptr<edge::service> {
-            return environment.http ? std::make_unique<callback_service>(*environment.http) : nullptr;
+            if (!environment.http) return nullptr;
+            return std::make_unique<callback_service>(*environment.http, environment.config.of<sagas::saga_settings>());
           }};
 }
 

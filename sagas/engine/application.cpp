@@ -129,8 +129,8 @@ class saga_queries : public std::enable_shared_from_this<saga_queries> {
 }  // namespace
 
 application::application(const std::vector<domain>& domains, std::vector<std::shared_ptr<downstream>> services,
-                         runtime::note_handler notes) {
-  engine_options engine{.definitions = {}, .services = std::move(services), .notes = notes};
+                         runtime::note_handler notes, const saga_settings& settings) {
+  engine_options engine{.definitions = {}, .services = std::move(services), .notes = notes, .settings = settings};
   const auto contracts = contracts_of(domains);
   for (const auto& each : domains) append(aggregates_, each.aggregates);
   std::set<std::string> saga_names;

@@ -38,7 +38,7 @@ class application {
  public:
   /// `services`: what sagas call besides what the domains bring themselves.
   application(const std::vector<domain>& domains, std::vector<std::shared_ptr<downstream>> services,
-              runtime::note_handler notes);
+              runtime::note_handler notes, const saga_settings& settings = {});
 
   /// Adds its aggregates, projections and handlers.
   void register_with(runtime::node_options& node) const;

@@ -29,6 +29,8 @@ struct saga_settings {
   /// The largest command that a run sends or receives. The node's limit for commands must not be lower.
   [[nodiscard]] std::size_t command_size_bytes_max() const { return 2 * step_size_bytes_max() + (128 << 10); }
 
+  friend bool operator==(const saga_settings&, const saga_settings&) = default;
+
  private:
   [[nodiscard]] std::size_t at_least_kib(std::size_t kib) const { return std::max(kib << 10, payload_size_bytes_max); }
 };

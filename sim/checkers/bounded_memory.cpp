@@ -68,7 +68,7 @@ class bounded_memory_checker final : public judge {
 
   static void see_saga(node_memory& node, const observed_record& record) {
     for (const auto& event : record.events) {
-      if (event.name == "started") node.sagas.insert(record.entity.text());
+      if (event.name == "started" || event.name == "restarted") node.sagas.insert(record.entity.text());
       if (event.name == "completed" || event.name == "compensated" || event.name == "discarded")
         node.sagas.erase(record.entity.text());
     }

@@ -46,7 +46,10 @@ std::vector<firing> saga_book::fired(const observed_record& record) const {
       all.push_back({saga->now.deadline_at, began->at});
     // Only the first event of a record is about the step that `saga` is at.
     const auto* ended = std::exchange(is_first, false) ? std::get_if<sagas::run::step_ended>(&event) : nullptr;
-    if (ended != nullptr && saga->now.waits_until != timestamp{}) all.push_back({saga->now.due(), ended->at});
+    if (ended == nullptr || saga->now.waits_until == timestamp{}) return;
+    const bool decided_by_calls = saga->now.step_races_calls && !ended->outcomes.empty() &&
+                                  (ended->outcomes.back().version > 0 || ended->outcomes.back().fault);
+    if (!decided_by_calls) all.push_back({saga->now.due(), ended->at});
   });
   return all;
 }

@@ -26,6 +26,15 @@ class reader {
     begin(fact.next);
     return {};
   }
+  std::string operator()(const sagas::run::restarted& fact) {
+    auto wrong = now_.over() ? std::string() : "restarts while it is " + status_name();
+    auto unread = std::move(now_.pending_signal_counts);
+    now_ = {};
+    now_.was_restarted = true;
+    now_.pending_signal_counts = std::move(unread);
+    (*this)(fact.start);
+    return wrong;
+  }
   std::string operator()(const sagas::run::step_done& fact) {
     const auto wrong = in(sagas::run::status::running, "runs step " + name_of(fact.step), fact.step);
     if (fact.step >= now_.steps.size()) return wrong;
@@ -88,12 +97,17 @@ class reader {
     return alive("is signalled");
   }
   std::string operator()(const sagas::run::member_ended& fact) {
-    if (fact.member.step == now_.current) now_.awaited_calls.erase(fact.member.branch);
+    if (fact.member.step == now_.current) {
+      const bool wins = now_.step_races_calls && fact.member.status == sagas::run::status::completed;
+      now_.awaited_calls.erase(fact.member.branch);
+      if (wins) now_.awaited_calls.clear();
+    }
     return alive("is notified of a member's end");
   }
   std::string operator()(const sagas::run::joined&) { return {}; }
   std::string operator()(const sagas::run::followers_informed&) {
-    return now_.over() ? std::string() : "notifies its followers of its end while it is " + status_name();
+    return now_.over() || now_.was_restarted ? std::string()
+                                             : "notifies its followers of its end while it is " + status_name();
   }
   std::string operator()(const sagas::run::step_planned& fact) {
     auto wrong = in(sagas::run::status::running, "plans step '" + fact.name + "'", fact.step);
@@ -104,6 +118,7 @@ class reader {
     begin({.timeout_at = plan.timeout_ns > 0 ? fact.at + duration{plan.timeout_ns} : timestamp{},
            .point_of_no_return = plan.point_of_no_return});
     now_.step_returns_faults = plan.returns_faults;
+    now_.step_races_calls = plan.race && !plan.calls.empty();
     now_.awaited_signals = plan.signals;
     now_.waits_until = plan.until;
     return wrong;
@@ -115,6 +130,8 @@ class reader {
   }
   std::string operator()(const sagas::run::sagas_awaited& fact) {
     now_.awaited_calls = {fact.calls.begin(), fact.calls.end()};
+    // A compensation that needs a call's result first stores the outcome of that call.
+    if (now_.status == sagas::run::status::compensating) return {};
     return in(sagas::run::status::running, "waits for other sagas", now_.current);
   }
   std::string operator()(const sagas::run::continued& fact) {
@@ -136,6 +153,23 @@ class reader {
   std::string operator()(const sagas::run::signalled_early&) {
     return now_.status == sagas::run::status::unstarted ? "" : "stores an early signal while it is " + status_name();
   }
+  std::string operator()(const sagas::run::child_restarted& fact) {
+    now_.awaited_calls.clear();
+    return in(sagas::run::status::running, "restarts a child", fact.step);
+  }
+  std::string operator()(const sagas::run::compensation_planned& fact) {
+    return in(sagas::run::status::compensating, "plans the compensation of step " + name_of(fact.step), fact.step);
+  }
+  std::string operator()(const sagas::run::repaired&) {
+    return in(sagas::run::status::parked, "is repaired", now_.current);
+  }
+  std::string operator()(const sagas::run::published&) { return alive("publishes a status"); }
+  std::string operator()(const sagas::run::attributes_changed&) { return alive("changes its attributes"); }
+  std::string operator()(const sagas::run::participant_added&) { return alive("admits a user"); }
+  std::string operator()(const sagas::run::patched&) { return alive("follows a patch"); }
+  std::string operator()(const sagas::run::heartbeat_recorded&) { return alive("records a heartbeat"); }
+  std::string operator()(const sagas::run::responded&) { return {}; }
+  std::string operator()(const sagas::run::children_informed&) { return {}; }
 
  private:
   void resize_steps(std::size_t count) {
@@ -146,8 +180,8 @@ class reader {
   /// A new callback URL can drop pending signals. They are counted under a key that is not a signal name.
   std::size_t& possibly_dropped(const std::string& name) { return now_.pending_signal_counts["?" + name]; }
   std::string take_signal(const sagas::run::step_ended& fact) {
-    if (now_.awaited_signals.empty() || fact.outcomes.empty() || fact.outcomes.front().name.empty()) return {};
-    const auto& name = fact.outcomes.front().name;
+    if (now_.awaited_signals.empty() || fact.outcomes.empty() || fact.outcomes.back().name.empty()) return {};
+    const auto& name = fact.outcomes.back().name;  // a race has the outcomes of its calls first
     auto& certain = now_.pending_signal_counts[name];
     auto& pending = certain > 0 ? certain : possibly_dropped(name);
     if (pending == 0) return "receives the signal '" + name + "' more often than it was sent";
@@ -170,7 +204,7 @@ class reader {
   void begin(const sagas::run::next& next) {
     now_.step_timeout_at = next.timeout_at;
     now_.point_of_no_return_passed = now_.point_of_no_return_passed || next.point_of_no_return;
-    now_.step_returns_faults = false;
+    now_.step_returns_faults = now_.step_races_calls = false;
     now_.awaited_signals.clear();
     now_.waits_until = {};
     now_.awaited_calls.clear();
@@ -203,6 +237,7 @@ bool saga_facts::waits() const {
     return count != pending_signal_counts.end() && count->second > 0;
   };
   if (std::ranges::any_of(awaited_signals, is_pending)) return false;
+  if (step_races_calls) return !awaited_calls.empty();
   return !awaited_signals.empty() || waits_until != timestamp{} || !awaited_calls.empty();
 }
 

@@ -20,12 +20,14 @@ struct saga_facts {
   timestamp started_at, deadline_at, step_timeout_at;
   bool point_of_no_return_passed = false;
   bool was_parked = false;
+  bool was_restarted = false;
   sagas::run::fault fault;                              ///< of the last parking
   std::vector<std::uint32_t> times_done, times_undone;  ///< by step
 
   // Of a workflow.
   bool is_workflow = false;
   bool step_returns_faults = false;
+  bool step_races_calls = false;
   std::vector<std::string> awaited_signals;
   timestamp waits_until;
   std::set<std::uint16_t> awaited_calls;                     ///< whose sagas have not ended

@@ -12,6 +12,7 @@
 #include "runtime/settings.hpp"
 #include "sagas/engine/domain_list.hpp"
 #include "sagas/engine/resilience/mock_options.hpp"
+#include "sagas/engine/saga_settings.hpp"
 #include "sim/plan/mistakes.hpp"
 #include "sim/plan/trigger.hpp"
 
@@ -366,6 +367,7 @@ struct plan {
   bool link_streams = false;      ///< each link has its own random stream, so a message changes no other link's delays
   bool strict = false;            ///< what is otherwise a warning violates its invariant
   bool supervise_clocks = false;  ///< a wrong_clock_fault implies it
+  bv::sagas::saga_settings saga_options = {};  ///< of all nodes
   friend bool operator==(const plan&, const plan&) = default;
 };
 

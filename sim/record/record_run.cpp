@@ -9,6 +9,7 @@
 #include "base/schema/restricted/redaction.hpp"
 #include "base/text/base64.hpp"
 #include "sagas/engine/engine.hpp"
+#include "sagas/engine/http/http_call.hpp"
 #include "sagas/engine/timeline/redaction.hpp"
 #include "sim/plan/scenario/check_scenario.hpp"
 #include "sim/record/recorded_entities.hpp"
@@ -45,7 +46,7 @@ class run_writer {
 
   void write(const sagas::definitions& known) {
     if (saga_.first_iteration > 0 || is_external(saga_.events.front())) add_start(known);
-    add_commands();
+    add_commands(known);
     saga_.unfinished() ? expect_progress() : expect_end();
   }
 
@@ -84,18 +85,26 @@ class run_writer {
 
   /// Signals keep their order and times. An operator's action follows the event that preceded it, because retry delays
   /// vary in a replay, and a redrive must not come before the run is parked.
-  void add_commands() {
+  void add_commands(const sagas::definitions& known) {
     const bool has_unique_prefix = std::ranges::count_if(all_.runs, [&](const recorded_run& other) {
                                      return other.id.starts_with(saga_.id);
                                    }) == 1;
     std::map<std::string, std::pair<std::uint32_t, timestamp>> seen;  // by event: how many records had it, and the last
     trigger::event_match anchor{.type = "saga.started", .id_prefix = saga_.id};
     auto anchored_at = saga_.events.front().at;
+    const recorded_run::step_event* previous = nullptr;
     for (const auto& next : saga_.events) {
       const trigger timed{.at = std::max(in_whole_ms(next.at - all_.began), start_time() + signal_margin)};
       const auto when =
           has_unique_prefix ? trigger{.on_event = anchor, .then_after = in_whole_ms(next.at - anchored_at)} : timed;
-      if (is_external(next)) add_command(next.event, timed, when);
+      const auto* cause = previous && previous->command_id == next.command_id ? &previous->event : nullptr;
+      previous = &next;
+      const auto* restarted = cause ? std::get_if<sagas::run::restarted>(cause) : nullptr;
+      if (const auto* signalled = std::get_if<sagas::run::signalled>(&next.event); signalled && restarted) {
+        if (is_external(next)) add_restart(known, restarted->start, signalled->signal, timed);
+      } else if (is_external(next) && !(cause && std::holds_alternative<sagas::run::repaired>(*cause))) {
+        add_command(next.event, timed, when);
+      }
       const auto& name = sagas::run::contract::reflection().events().at(next.event.index()).name;
       if (name != "parked" && name != "stepPlanned" && name != "stepDone") continue;
       auto& [records, last_at] = seen[name];
@@ -125,6 +134,34 @@ class run_writer {
       send(anchored, "discard", {{"reason", discarded->reason}});
     else if (std::holds_alternative<sagas::run::redriven>(event))
       send(anchored, "redrive", {});
+    else if (const auto* repair = std::get_if<sagas::run::repaired>(&event))
+      add_repair(*repair, anchored);
+  }
+
+  /// A start with a signal, for a repeatable run that has ended.
+  void add_restart(const sagas::definitions& known, const sagas::run::started& start, const sagas::run::signal& signal,
+                   const trigger& timed) {
+    const auto* definition = known.find(start.definition, start.version);
+    if (!definition || !definition->input_to_json) return;
+    const auto input = definition->input_to_json(without_secrets(*definition, start.input)).value_or("");
+    send(after_previous_signal(timed), "startRun",
+         {{"definition", start.definition},
+          {"owner", start.owner.value_or("")},
+          {"input", sagas::without_callback_secrets(input)},
+          {"signal",
+           boost::json::object{{"name", signal.name}, {"payload", sagas::without_callback_secrets(signal.payload)}}}});
+  }
+
+  void add_repair(const sagas::run::repaired& repair, const trigger& anchored) {
+    boost::json::object body{{"reason", repair.reason}};
+    if (repair.calls.size() == 1) body["call"] = repair.calls.front() + 1;
+    if (repair.outcome) {
+      const auto& stored = repair.outcome->body;  // JSON, or an HTTP response
+      sagas::http_response response;
+      const bool is_http = !schema::is_plain_text(stored) && decode(stored, response);
+      body["result"] = sagas::without_callback_secrets(is_http ? response.body : stored);
+    }
+    send(anchored, std::string(to_string(repair.kind)).c_str(), body);
   }
 
   void expect(std::string path, std::string_view value) {
@@ -195,6 +232,7 @@ result<recording> record_run(journal_source& source, const std::string& saga_id,
   replay.scenario = saga_id;
   replay.start = to_rfc3339(recorded.began);
   replay.reactions = false;
+  replay.saga_options = env.known.settings();
   // The others judge a whole system, of which a recording has only a part.
   replay.invariants = {"log_sound", "acknowledged_once"};
   replay.time.chaos = chaos_for(recorded);

@@ -37,7 +37,9 @@ result<void> keep_last_iterations(recorded_run& saga, std::uint64_t first_versio
                                   const std::optional<recorded_state>& snapshot) {
   std::vector<std::size_t> starts;
   for (std::size_t index = 0; index < saga.events.size(); ++index)
-    if (std::holds_alternative<sagas::run::continued>(saga.events[index].event)) starts.push_back(index);
+    if (std::holds_alternative<sagas::run::continued>(saga.events[index].event) ||
+        std::holds_alternative<sagas::run::restarted>(saga.events[index].event))
+      starts.push_back(index);
   if (starts.empty() || !snapshot || snapshot->version + 1 < first_version)
     return unrecordable(saga.id, "its last iteration has more than " + std::to_string(run_events_max) + " events");
   sagas::run::state known;
@@ -102,7 +104,8 @@ class run_reader {
     auto calls = sagas::calls_of_step(known_, saga_.id, state_, state_.current, compensating());
     if (calls)
       for (auto& one : *calls)
-        if (!one.asked.fault) open_.push_back({one.number, std::make_shared<sagas::call>(std::move(one.asked))});
+        if (!one.asked.fault && !one.asked.needs_result)
+          open_.push_back({one.number, std::make_shared<sagas::call>(std::move(one.asked))});
     return open_;
   }
 
@@ -120,8 +123,15 @@ class run_reader {
   }
 
   void succeed(std::span<const sagas::run::outcome> outcomes, timestamp at) {
-    for (const auto& call : open_calls())
-      add(call, at).outcome = call.number < outcomes.size() ? outcomes[call.number] : sagas::run::outcome{};
+    // An operator's skip or result is no response.
+    if (std::exchange(repaired_, false) && open_calls().size() == 1) return;
+    const bool is_race = state_.is_workflow && !compensating() && state_.history[state_.current].plan.race;
+    for (const auto& call : open_calls()) {
+      auto outcome = call.number < outcomes.size() ? outcomes[call.number] : sagas::run::outcome{};
+      const bool has_lost = is_race && outcome.fault && !outcome.rejected;
+      auto& attempt = add(call, at);
+      if (!has_lost) attempt.outcome = std::move(outcome);
+    }
   }
 
   void interrupt(timestamp at) {
@@ -185,9 +195,14 @@ class run_reader {
     } else if (const auto* began = std::get_if<sagas::run::compensation_began>(&event)) {
       began->cause == sagas::run::cause::failure ? fail(began->fault, began->refused, at, {}) : interrupt(at);
       add_unjournaled_steps(began->from, at);
-    } else if (std::holds_alternative<sagas::run::step_planned>(event)) {
+    } else if (std::holds_alternative<sagas::run::step_planned>(event) ||
+               std::holds_alternative<sagas::run::compensation_planned>(event)) {
       open_step_.reset();
+    } else if (const auto* repair = std::get_if<sagas::run::repaired>(&event)) {
+      repaired_ = repair->kind == sagas::run::repair_kind::skip || (repair->kind == sagas::run::repair_kind::supply &&
+                                                                    state_.parked_while == sagas::run::status::running);
     } else if (!std::holds_alternative<sagas::run::started>(event) &&
+               !std::holds_alternative<sagas::run::restarted>(event) &&
                !std::holds_alternative<sagas::run::redriven>(event)) {
       return;
     }
@@ -205,6 +220,7 @@ class run_reader {
   timestamp since_;  ///< when the current attempt began, or is due
   std::optional<std::tuple<std::uint64_t, std::uint32_t, std::size_t, bool>> open_step_;
   std::vector<open_call> open_;
+  bool repaired_ = false;  ///< an operator has settled a call of the current step
 };
 
 /// Adds a run that has this many events, and its calls.

@@ -33,7 +33,7 @@ struct recorded_run {
   bytes input;                      ///< of the first recorded iteration
   std::uint32_t first_version = 0;  ///< of the definition, in that iteration
   std::uint64_t first_iteration = 0;
-  std::vector<step_event> events;  ///< the first is `started`, or `continued` if earlier iterations are omitted
+  std::vector<step_event> events;  ///< the first is `started`, unless earlier iterations are omitted
   sagas::run::state last;
 
   [[nodiscard]] bool unfinished() const;

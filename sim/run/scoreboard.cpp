@@ -12,7 +12,7 @@ void scoreboard::add(const observed_record& record) {
   if (record.entity.type() != "saga") return;
   for (const auto& event : record.events) {
     const std::pair who{record.node, record.entity};
-    if (event.name == "started" || event.name == "redriven") under_way_.insert(who);
+    if (event.name == "started" || event.name == "restarted" || event.name == "redriven") under_way_.insert(who);
     // A parked one moves no more until somebody re-drives it.
     if (event.name == "completed" || event.name == "compensated" || event.name == "parked" || event.name == "discarded")
       ended_ += under_way_.erase(who);
@@ -23,10 +23,12 @@ void scoreboard::add(const observed_record& record) {
 void scoreboard::follow_workflow(const observed_record& record) {
   const std::pair who{record.node, record.entity};
   auto workflow = workflows_.find(who);
-  if (workflow == workflows_.end() && (record.events.empty() || record.events.front().name != "started")) return;
+  const auto begins = [](const auto& event) { return event.name == "started" || event.name == "restarted"; };
+  if (workflow == workflows_.end() && std::ranges::none_of(record.events, begins)) return;
   for_each_event<sagas::run::contract>(record, [&](const sagas::run::event& event) {
-    if (const auto* started = std::get_if<sagas::run::started>(&event); started && started->steps.empty())
-      workflow = workflows_.try_emplace(who).first;
+    const auto* restarted = std::get_if<sagas::run::restarted>(&event);
+    const auto* started = restarted ? &restarted->start : std::get_if<sagas::run::started>(&event);
+    if (started && started->steps.empty()) workflow = workflows_.try_emplace(who).first;
     if (workflow != workflows_.end()) fold(workflow->second, event);
   });
   if (workflow == workflows_.end()) return;

@@ -102,6 +102,7 @@ class scripted_service final : public service_endpoint {
   std::vector<service_response> script_;  ///< never empty; `times` counts down
   service_responder double_;
   const bool is_http_;
+  const std::size_t response_size_bytes_max_;
   const callback_handler call_back_;
   std::uint64_t requests_ = 0;
   std::vector<service_effect> effects_;

@@ -129,6 +129,9 @@ result<void> sim_node::start() {
   }
   starting->hosted.register_with(options);
   apply_history_tables(what, options);
+  if (what.saga_options.payload_size_bytes_max > 0)
+    options.bounds.command_size_bytes_max =
+        std::max(what.bounds.command_size_bytes_max, what.saga_options.command_size_bytes_max());
   shorten_log(what.ends, options.retention);
   BV_TRY(check_retention(options.retention.rules, options.aggregates, options.projections));
   if (region_) {

@@ -17,7 +17,8 @@ namespace bv::sim {
 /// What a crash takes with it; in the order in which each needs those before it.
 struct sim_node::process {
   process(sim_node& of)
-      : later(of.around_.time, &of.clock_), hosted(hosted_by(of), services_for(of), of.notes_of_process()) {}
+      : later(of.around_.time, &of.clock_),
+        hosted(hosted_by(of), services_for(of), of.notes_of_process(), of.around_.what.saga_options) {}
 
   /// The plan's domains, with a test double in the place of each real service.
   std::vector<domain> hosted_by(sim_node& node) {

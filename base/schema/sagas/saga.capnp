@@ -342,7 +342,7 @@ struct Request {
   guests @3 :List(Text);
 }
 struct Cancel { reason @0 :Text $Bv.maxLength(200) $Bv.example("\"customer called\""); }
-struct Redrive {}
+struct Redrive { reason @0 :Text $Bv.optional $Bv.maxLength(200) $Bv.example("\"corrected the path\""); }
 struct Discard { reason @0 :Text $Bv.minLength(1) $Bv.maxLength(200) $Bv.example("\"settled by hand\""); }
 struct Skip {
   reason @0 :Text $Bv.minLength(1) $Bv.maxLength(200) $Bv.example("\"refunded by hand\"");
@@ -479,6 +479,7 @@ struct Redriven {
   at @0 :Int64 $Bv.instant;
   into @1 :Status $Bv.doc("The phase in which the saga was parked, and in which it resumes.");
   replansCompensation @2 :Bool $Bv.doc("The function is asked for the compensations of the current step again.");
+  reason @3 :Text $Bv.optional $Bv.doc("The operator's.");
 }
 struct Discarded { reason @0 :Text; at @1 :Int64 $Bv.instant; }
 struct Signalled { signal @0 :Signal; }

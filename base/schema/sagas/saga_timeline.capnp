@@ -8,7 +8,7 @@ using Saga = import "/protocols/schema/sagas/saga.capnp";
 $Cxx.namespace("bv::sagas::saga_timeline::wire");
 
 struct BvSagaCall {
-  kind @0 :Text $Bv.doc("command, state, query, http, service, saga, saga_end or saga_cancel.");
+  kind @0 :Text $Bv.doc("command, state, query, http, service, code, saga, saga_end or saga_cancel.");
   target @1 :Text $Bv.doc("An entity as TYPE/ID, a service or a query.");
   action @2 :Text $Bv.doc("The command, or the HTTP method and path.");
   request @3 :Text $Bv.optional $Bv.doc("As JSON.");
@@ -45,6 +45,13 @@ enum BvSagaEntryKind {
   compensated @14;
   cancelled @15;
   delayed @16;
+  restarted @17;
+  childRestarted @18;
+  compensationPlanned @19;
+  compensationSkipped @20;
+  resultSupplied @21;
+  compensationRequested @22;
+  statusPublished @23;
 }
 
 struct BvSagaEntry {
@@ -55,8 +62,8 @@ struct BvSagaEntry {
   attempt @4 :BvSagaAttempt $Bv.optional $Bv.doc("The attempt that ended, or was interrupted.");
   fault @5 :Saga.Fault $Bv.optional;
   retryAt @6 :Int64 $Bv.instant;
-  name @7 :Text $Bv.optional $Bv.doc("A signal, the status of the saga that ended, or the reason for a discard.");
-  data @8 :Text $Bv.optional $Bv.doc("The input, the output or a signal's payload, as JSON.");
+  name @7 :Text $Bv.optional $Bv.doc("A signal, how a race ended, the status of the saga that ended, or an operator's reason.");
+  data @8 :Text $Bv.optional $Bv.doc("The input, the output, a signal's payload, a published status or a supplied result, as JSON.");
   by @9 :Text $Bv.optional $Bv.doc("The user who caused it.");
 }
 

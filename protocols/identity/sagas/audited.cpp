@@ -1,4 +1,5 @@
 // Which events go into the audit trail, and what it tells of each.
+#include "base/schema/sagas/saga.hpp"
 #include "base/text/split.hpp"
 #include "protocols/identity/contracts/apikey.hpp"
 #include "protocols/identity/contracts/audit_chain.hpp"
@@ -32,6 +33,11 @@ std::string detail_of(const apikey::created& fact) {
 }
 std::string detail_of(const issuer::keys_dropped& fact) { return words(fact.ids); }
 std::string detail_of(const issuer::key_destroyed& fact) { return fact.tenant + "/" + fact.person; }
+std::string detail_of(const sagas::run::repaired& fact) {
+  return std::string(to_string(fact.kind)) + ": " + fact.reason;
+}
+std::string detail_of(const sagas::run::redriven& fact) { return fact.reason.value_or(""); }
+std::string detail_of(const sagas::run::discarded& fact) { return fact.reason; }
 
 template <class Contract>
 result<std::vector<sagas::call>> note(const runtime::logged_event& logged, bytes_view) {
@@ -64,6 +70,7 @@ std::vector<sagas::reaction> audited() {
   add<client::contract, client::registered, client::removed>(all);
   add<apikey::contract, apikey::created, apikey::revoked>(all);
   add<issuer::contract, issuer::keys_added, issuer::keys_dropped, issuer::key_destroyed>(all);
+  add<sagas::run::contract, sagas::run::repaired, sagas::run::redriven, sagas::run::discarded>(all);
   return all;
 }
 

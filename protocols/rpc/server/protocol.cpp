@@ -1,6 +1,7 @@
 // RPC in a running node: on its address, if that is wanted, and on the Unix socket in its data folder.
 #include "protocols/edge/protocol.hpp"
 
+#include <algorithm>
 #include <optional>
 
 #include "protocols/edge/principal.hpp"
@@ -9,6 +10,7 @@
 #include "protocols/rpc/server/server.hpp"
 #include "protocols/rpc/server/settings.hpp"
 #include "protocols/tls/settings.hpp"
+#include "sagas/engine/saga_settings.hpp"
 
 namespace bv::rpc {
 namespace {
@@ -20,6 +22,9 @@ class service final : public edge::service {
   result<void> serve(edge::door& in) override {
     const auto& chosen = around_.config.of<settings>();
     server_options how{.places = {}, .node_name = in.node_name(), .bounds = {}, .watch = around_.watch};
+    // Twice a command leaves room for the call that carries it.
+    how.bounds.message_size_bytes_max = std::max(
+        how.bounds.message_size_bytes_max, 2 * around_.config.of<sagas::saga_settings>().command_size_bytes_max());
     how.tracer = &in.entities().tracing();
     how.each = around_.config.of<edge::shares>();
     const auto shown = chosen.certificate.empty() && !chosen.insecure ? around_.config.of<tls::settings>()

@@ -15,7 +15,6 @@ namespace bv::sagas {
 
 inline constexpr std::string_view callback_path_prefix = "/api/bv/callbacks/";
 inline constexpr std::size_t callback_secret_size = 32;  ///< lowercase hexadecimal digits
-inline constexpr std::size_t callback_payload_size_bytes_max = std::size_t{64} << 10;
 
 struct callback_target {
   entity_key run;

@@ -18,7 +18,7 @@ namespace bv::sagas {
 inline constexpr std::size_t http_path_size_max = 4096;
 inline constexpr std::size_t http_headers_max = 32;
 inline constexpr std::size_t http_headers_size_bytes_max = std::size_t{8} << 10;  ///< all names and values
-inline constexpr std::size_t http_request_body_size_bytes_max = std::size_t{256} << 10;
+/// The default of saga_settings::response_size_bytes_max().
 inline constexpr std::size_t http_response_body_size_bytes_max = std::size_t{64} << 10;
 /// No result of classify_response() is larger.
 inline constexpr std::size_t http_response_size_bytes_max = std::size_t{76} << 10;
@@ -31,8 +31,8 @@ std::string http_path(const std::vector<std::string>& segments, const http_query
 /// Appends query parameters to a path, which may already have some.
 std::string with_query(std::string path, const http_query& query);
 
-/// Error `http_request_invalid`, of kind `invalid`: the request exceeds a limit, its path could leave the base URL, or
-/// a header is malformed or belongs to the connection.
+/// Error `http_request_invalid`, of kind `invalid`: the path or the headers exceed a limit, the path could leave the
+/// base URL, or a header is malformed or belongs to the connection. The engine checks the size of the body.
 result<void> check_request(const http_request& request);
 /// The rules of check_request() for one header. The error does not contain the value.
 result<void> check_header(std::string_view name, std::string_view value);
@@ -56,10 +56,11 @@ std::string http_idempotency_key(std::string_view tenant, std::string_view call_
 /// What a service's adapter returns for a response: the encoded http_response if it is final, whether a success or a
 /// rejection, and otherwise an error `http_STATUS` that is retried. `earlier_outcome_unknown`: see service_request.
 result<bytes> classify_response(std::string_view service, const http_request& request, http_response response,
-                                bool earlier_outcome_unknown);
+                                bool earlier_outcome_unknown,
+                                std::size_t body_size_bytes_max = http_response_body_size_bytes_max);
 
-/// The service has accepted the request, but its response cannot be stored. The outcome counts as unknown.
-error response_too_large(std::string_view service, const http_request& request);
+/// The service has accepted the request, but its response cannot be stored. The run is parked.
+error response_too_large(std::string_view service, const http_request& request, std::size_t body_size_bytes_max);
 
 /// For a result of classify_response(): the rejection `http_STATUS`, or nothing if the call succeeded.
 std::optional<error> rejection_of(std::string_view service, bytes_view encoded_response);

@@ -101,8 +101,6 @@ result<void> check_request(const http_request& request) {
     return invalid_request("a request can have " + std::to_string(http_headers_max) + " headers of " +
                            std::to_string(http_headers_size_bytes_max) + " bytes in total");
   if (request.method == "GET" && !request.body.empty()) return invalid_request("a GET request cannot have a body");
-  if (request.body.size() > http_request_body_size_bytes_max)
-    return invalid_request("the body must not exceed " + std::to_string(http_request_body_size_bytes_max) + " bytes");
   return {};
 }
 

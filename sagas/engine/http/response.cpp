@@ -74,15 +74,15 @@ bool needs_operator(unsigned status) {
   return status == 401 || status == 403 || status == 407 || (status >= 300 && status < 400 && status != 304);
 }
 
-error response_too_large(std::string_view service, const http_request& request) {
+error response_too_large(std::string_view service, const http_request& request, std::size_t body_size_bytes_max) {
   return {error_kind::internal, "http_response_too_large",
           "'" + std::string(service) + "' accepted " + label_of(request) + ", but its response exceeds " +
-              std::to_string(http_response_body_size_bytes_max) + " bytes",
+              std::to_string(body_size_bytes_max) + " bytes",
           std::string(service)};
 }
 
 result<bytes> classify_response(std::string_view service, const http_request& request, http_response response,
-                                bool earlier_outcome_unknown) {
+                                bool earlier_outcome_unknown, std::size_t body_size_bytes_max) {
   const unsigned status = response.status;
   const auto retried = [&](error_kind kind, const std::string& detail, int pause_ms = 0) {
     return failure(error{
@@ -102,9 +102,9 @@ result<bytes> classify_response(std::string_view service, const http_request& re
   if (status == 409 && may_be_in_progress(response, earlier_outcome_unknown))
     return retried(error_kind::timeout, ", and an earlier attempt may be in progress" + excerpt_of(response.body),
                    conflict_retry_after_ms);
-  if (response.body.size() > http_response_body_size_bytes_max) {
-    if (status < 300) return failure(response_too_large(service, request));
-    response.body.resize(http_response_body_size_bytes_max);
+  if (response.body.size() > body_size_bytes_max) {
+    if (status < 300) return failure(response_too_large(service, request, body_size_bytes_max));
+    response.body.resize(body_size_bytes_max);
   }
   response.headers = stored_headers(std::move(response.headers));
   return encode(response);

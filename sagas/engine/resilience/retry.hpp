@@ -27,6 +27,8 @@ struct retry_policy {
 
   /// The pause after the `failures`th failure, from 1. `random` is any number; equal ones give equal pauses.
   [[nodiscard]] duration pause_after(std::uint32_t failures, std::uint64_t random) const;
+
+  friend bool operator==(const retry_policy&, const retry_policy&) = default;
 };
 
 inline constexpr double default_jitter = 0.5;

@@ -85,6 +85,7 @@ void saga_trace::describe(runtime::span& target) const {
 
 void saga_trace::begin_iteration(const run::state& state) {
   iteration_ = state.iteration;
+  restarts_ = state.restarts;
   reported_ = run::status::unstarted;
   run_ = {};
   run_.context = run_context(iteration_);
@@ -115,7 +116,8 @@ void saga_trace::report_end(const run::state& state) {
 
 void saga_trace::on_committed(const run::state& state) {
   if (state.iteration != iteration_) {
-    report_run("continued", std::nullopt, false);
+    // A restarted run has reported its end, unless it has ended and restarted in one record.
+    if (!is_over(reported_)) report_run(state.restarts == restarts_ ? "continued" : "restarted", std::nullopt, false);
     begin_iteration(state);
   }
   if (is_over(state.status) || state.status == run::status::parked) return report_end(state);

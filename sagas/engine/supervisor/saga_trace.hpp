@@ -27,7 +27,7 @@ class saga_trace {
   saga_trace(runtime::tracer& tracing, entity_key self, const trace_context& origin, const run::state& first,
              bool recovered);
 
-  /// Reports the run's span once it has ended, is parked or has continued with a new input.
+  /// Reports the run's span once it has ended, is parked or has begun a new iteration.
   void on_committed(const run::state& state);
   /// Follows the state that the supervisor works on, which can be ahead of the committed one.
   void on_working(const run::state& state);
@@ -72,6 +72,7 @@ class saga_trace {
 
   runtime::span run_;  ///< of iteration_; copied when it is reported
   std::uint64_t iteration_ = 0;
+  std::uint32_t restarts_ = 0;
   run::status reported_ = run::status::unstarted;  ///< the status with which run_ was last reported
 
   std::optional<position> position_;  ///< of step_

@@ -18,8 +18,8 @@ namespace bv::sagas {
 namespace {
 
 /// By call::target.
-constexpr std::array<std::string_view, 8> call_kind_names{"command",     "service", "saga",  "saga_end",
-                                                          "saga_cancel", "http",    "query", "state"};
+constexpr std::array<std::string_view, 9> call_kind_names{"command", "service", "saga",  "saga_end", "saga_cancel",
+                                                          "http",    "query",   "state", "code"};
 
 std::string json_string(std::string_view text) {
   std::string json;
@@ -186,6 +186,10 @@ result<void> call_renderer::render_bodies(const call& request, const run::outcom
         BV_ASSIGN(shown.request, input_json(*saga, request.body));
       }
       break;
+    case call::target::code:
+      if (outcome && !outcome->body.empty())
+        shown.response = schema::json_tape::parse(outcome->body) ? outcome->body : untyped_json(outcome->body);
+      return {};
     case call::target::service:
     case call::target::saga_end:
     case call::target::saga_cancel: break;
@@ -207,14 +211,19 @@ bool call_renderer::admit(std::optional<std::string>& json) {
 }
 
 saga_timeline::bv_saga_call call_renderer::render(const call& request, const run::outcome* outcome) {
+  if (request.needs_result) return {.omitted = "the compensation is built from the call's result"};
   saga_timeline::bv_saga_call shown;
   shown.kind = call_kind_names.at(static_cast<std::size_t>(request.to));
   shown.target = entity_of(request);
   if (shown.target.empty()) shown.target = request.name;
   if (outcome && outcome->fault) shown.fault = without_callback_secrets(*outcome->fault);
   if (const auto rendered = render_bodies(request, outcome, shown); !rendered) shown.omitted = rendered.error().message;
+  const auto exceeds_page = [](const auto& json) { return json && json->size() > page_size_bytes_max; };
+  const bool is_too_large = exceeds_page(shown.request) || exceeds_page(shown.response);
   const bool request_fits = admit(shown.request);
-  if (!admit(shown.response) || !request_fits) shown.omitted = "the page is full; request fewer entries";
+  if (!admit(shown.response) || !request_fits)
+    shown.omitted = is_too_large ? "it exceeds " + std::to_string(page_size_bytes_max) + " bytes"
+                                 : "the page is full; request fewer entries";
   return shown;
 }
 

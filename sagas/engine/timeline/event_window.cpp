@@ -19,6 +19,8 @@ std::optional<step_position> position_after(const run::event& event, timestamp a
     return step_position{undone->step - 1U, 1, at};
   if (const auto* started = std::get_if<run::started>(&event); started && !started->steps.empty())
     return step_position{0, 1, at};
+  if (const auto* restarted = std::get_if<run::restarted>(&event); restarted && !restarted->start.steps.empty())
+    return step_position{0, 1, at};
   return std::nullopt;
 }
 
@@ -58,6 +60,7 @@ result<std::optional<step_position>> event_window::position_before(std::uint64_t
     if (!redriven_at && std::holds_alternative<run::redriven>(stored->event)) redriven_at = stored->at;
     if (const auto position = position_after(stored->event, stored->at))
       return redriven_at ? step_position{position->step, 1, *redriven_at} : position;
+    if (std::holds_alternative<run::restarted>(stored->event)) break;
   }
   return std::nullopt;
 }
@@ -68,6 +71,19 @@ result<const run::step_planned*> event_window::plan_before(std::uint64_t version
     if (!stored) break;
     if (const auto* planned = std::get_if<run::step_planned>(&stored->event); planned && planned->step == step)
       return planned;
+  }
+  return nullptr;
+}
+
+result<const std::vector<run::stored_call>*> event_window::compensations_before(std::uint64_t version,
+                                                                                std::uint32_t step) {
+  for (auto earlier = version - 1; earlier > search_end(version); --earlier) {
+    BV_ASSIGN(const auto* stored, at(earlier));
+    if (!stored) break;
+    if (const auto* planned = std::get_if<run::compensation_planned>(&stored->event); planned && planned->step == step)
+      return &planned->compensations;
+    if (const auto* planned = std::get_if<run::step_planned>(&stored->event); planned && planned->step == step)
+      return &planned->plan.compensations;
   }
   return nullptr;
 }

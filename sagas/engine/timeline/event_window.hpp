@@ -42,6 +42,9 @@ class event_window {
   /// The event that planned a workflow's step before that version. Null if the search reaches its limit.
   result<const run::step_planned*> plan_before(std::uint64_t version, std::uint32_t step);
 
+  /// The compensations that a workflow's step had before that version. Null if the search reaches its limit.
+  result<const std::vector<run::stored_call>*> compensations_before(std::uint64_t version, std::uint32_t step);
+
  private:
   result<void> read_older();
 

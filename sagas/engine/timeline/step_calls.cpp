@@ -20,11 +20,16 @@ void rewind_to(run::state& state, std::uint32_t step) {
   }
 }
 
+}  // namespace
+
 /// Copies only the one step, because a history can have megabytes.
-std::vector<branch> planned_compensations(const run::state& state, std::uint32_t step) {
+std::vector<branch> planned_compensations(const run::state& state, std::uint32_t step,
+                                          const std::vector<run::stored_call>& compensations) {
   run::state then{
       .status = run::status::compensating, .steps = {state.steps[step]}, .cause = state.cause, .fault = state.fault};
   then.history = {state.history[step]};
+  then.history[0].plan.compensations = compensations;
+  if (auto& repairs = then.steps[0].repairs) repairs->settled.clear();
   for (const auto& member : state.members)
     if (member.step == step) then.members.emplace_back(member).step = 0;
   // A child saga is cancelled only if the step had not ended, which a compensated step's status no longer shows.
@@ -33,8 +38,6 @@ std::vector<branch> planned_compensations(const run::state& state, std::uint32_t
     then.steps[0].status = run::step_status::done;
   return workflow_branches(then);
 }
-
-}  // namespace
 
 std::vector<branch> planned_calls(const run::plan& plan) {
   std::vector<branch> calls;
@@ -47,7 +50,8 @@ result<std::vector<branch>> calls_of_step(const definitions& known, std::string_
                                           std::uint32_t step, bool compensation) {
   if (step >= state.steps.size()) return std::vector<branch>{};
   if (state.is_workflow)
-    return compensation ? planned_compensations(state, step) : planned_calls(state.history[step].plan);
+    return compensation ? planned_compensations(state, step, state.history[step].plan.compensations)
+                        : planned_calls(state.history[step].plan);
   const auto* saga = known.find(state.definition, state.version);
   BV_TRY(check_resumable(saga, state));
   BV_ASSIGN(const auto input, saga->decode_input(state.input));
@@ -65,8 +69,8 @@ std::vector<run::outcome> outcomes_of(const run::step_done& done) {
 }
 
 std::string entity_of(const call& request) {
-  if (request.fault) return {};
-  if (awaits_saga(request)) return std::string(saga_type_name) + "/" + saga_id(request.name, request.id);
+  if (request.fault || request.needs_result) return {};
+  if (targets_saga(request)) return std::string(saga_type_name) + "/" + saga_id(request.name, request.id);
   if (request.to == call::target::entity || request.to == call::target::state) return request.name + "/" + request.id;
   return {};
 }

@@ -11,6 +11,10 @@ namespace bv::sagas {
 /// The calls that a stored workflow step makes.
 std::vector<branch> planned_calls(const run::plan& plan);
 
+/// The calls that compensate a workflow's step, given the compensations that its plan had at some time.
+std::vector<branch> planned_compensations(const run::state& state, std::uint32_t step,
+                                          const std::vector<run::stored_call>& compensations);
+
 /// The calls of a step that has begun, or of its compensation. `state` may be a later one of the same iteration. A step
 /// list stores no calls, so its functions are evaluated again. Errors: the definition is missing or has changed, or a
 /// function fails.

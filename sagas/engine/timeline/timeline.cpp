@@ -4,18 +4,17 @@
 #include "sagas/engine/timeline/timeline.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <map>
 #include <set>
 #include <span>
 #include <utility>
 
-#include "base/text/split.hpp"
 #include "sagas/engine/core.hpp"
 #include "sagas/engine/engine.hpp"
 #include "sagas/engine/timeline/event_window.hpp"
 #include "sagas/engine/timeline/redaction.hpp"
 #include "sagas/engine/timeline/step_calls.hpp"
+#include "sagas/engine/timeline/timeline_cursor.hpp"
 
 namespace bv::sagas {
 namespace {
@@ -29,24 +28,11 @@ using saga_timeline::bv_saga_wait_kind;
 constexpr std::size_t calls_shown_max = 20;
 constexpr std::size_t entities_shown_max = 100;  // the contract's
 
-/// The next event to show, and where the run stood after it.
-struct timeline_cursor {
-  std::uint64_t version = 0, iteration = 0;
-  bool compensating = false;
-
-  [[nodiscard]] std::string text() const {
-    return std::to_string(version) + "." + std::to_string(iteration) + (compensating ? ".1" : ".0");
-  }
-
-  static std::optional<timeline_cursor> parse(const std::string& text) {
-    const auto parts = split(text, '.');
-    if (parts.size() != 3) return std::nullopt;
-    timeline_cursor cursor{.compensating = parts[2] == "1"};
-    std::from_chars(parts[0].data(), parts[0].data() + parts[0].size(), cursor.version);
-    std::from_chars(parts[1].data(), parts[1].data() + parts[1].size(), cursor.iteration);
-    return cursor.text() == text ? std::optional(cursor) : std::nullopt;
-  }
-};
+/// From the last outcome of a race that has not failed.
+std::string race_result_text(const run::outcome& result) {
+  if (result.version > 0) return "call " + std::to_string(result.version) + " won";
+  return result.name.empty() ? "the time ran out" : "the signal " + result.name + " won";
+}
 
 class timeline_page {
  public:
@@ -72,6 +58,9 @@ class timeline_page {
                                                         std::span<const run::outcome> outcomes = {});
   /// False if the event has no entry of its own.
   result<bool> describe(const run::event& event, bv_saga_entry& entry);
+  /// The same for the events that end no attempt and do not change the run's status.
+  bool describe_change(const run::event& event, bv_saga_entry& entry);
+  void describe_repair(const run::repaired& repair, bv_saga_entry& entry);
   result<void> describe_step_end(const run::step_ended& ended, bv_saga_entry& entry);
   result<void> describe_step_end(const run::step_done& done, bv_saga_entry& entry);
 
@@ -114,7 +103,12 @@ result<std::optional<bv_saga_attempt>> timeline_page::attempt_before(std::uint64
   } else if (position->step < state.steps.size()) {
     attempt.step = state.steps[position->step].name;
     if (state.is_workflow) attempt.source = state.history[position->step].plan.source;
-    calls = calls_of(position->step, cursor_.compensating);
+    const std::vector<run::stored_call>* compensations = nullptr;
+    if (state.is_workflow && cursor_.compensating) {
+      BV_ASSIGN(compensations, events_.compensations_before(version, position->step));
+    }
+    calls = compensations ? planned_compensations(state, position->step, *compensations)
+                          : calls_of(position->step, cursor_.compensating);
   } else {
     return std::nullopt;
   }
@@ -132,6 +126,15 @@ result<std::optional<bv_saga_attempt>> timeline_page::attempt_before(std::uint64
 
 result<void> timeline_page::describe_step_end(const run::step_ended& ended, bv_saga_entry& entry) {
   BV_ASSIGN(entry.attempt, attempt_before(entry.version, ended.outcomes));
+  const auto call_count = entry.attempt ? entry.attempt->calls.size() + entry.attempt->more_calls : 0;
+  if (const bool is_race = call_count > 0 && ended.outcomes.size() == call_count + 1; is_race) {
+    const auto& last = ended.outcomes.back();
+    entry.kind = last.fault ? bv_saga_entry_kind::step_failed : bv_saga_entry_kind::step_completed;
+    entry.fault = last.fault;
+    if (!last.fault) entry.name = race_result_text(last);
+    if (!last.name.empty()) entry.data = renderer_.payload(last.body);
+    return {};
+  }
   const auto failed = std::ranges::find_if(ended.outcomes, [](const auto& one) { return one.fault.has_value(); });
   entry.kind = failed == ended.outcomes.end() ? bv_saga_entry_kind::step_completed : bv_saga_entry_kind::step_failed;
   if (failed != ended.outcomes.end()) entry.fault = failed->fault;
@@ -151,6 +154,51 @@ result<void> timeline_page::describe_step_end(const run::step_done& done, bv_sag
   if (entry.attempt && entry.attempt->calls.empty() && !outcomes.empty())
     entry.data = renderer_.payload(outcomes[0].body);
   return {};
+}
+
+void timeline_page::describe_repair(const run::repaired& repair, bv_saga_entry& entry) {
+  switch (repair.kind) {
+    case run::repair_kind::skip: entry.kind = bv_saga_entry_kind::compensation_skipped; break;
+    case run::repair_kind::supply: entry.kind = bv_saga_entry_kind::result_supplied; break;
+    case run::repair_kind::compensate: entry.kind = bv_saga_entry_kind::compensation_requested; break;
+  }
+  entry.name = repair.reason;
+  if (!repair.outcome || repair.calls.empty() || cursor_.iteration != saga_.state.iteration) return;
+  if (const auto& calls = calls_of(repair.step, false))
+    for (const auto& one : *calls)
+      if (one.number == repair.calls.front()) entry.data = renderer_.render(one.asked, &*repair.outcome).response;
+}
+
+bool timeline_page::describe_change(const run::event& event, bv_saga_entry& entry) {
+  using kind = bv_saga_entry_kind;
+  if (const auto* signalled = std::get_if<run::signalled>(&event)) {
+    entry.kind = kind::signal_received;
+    entry.name = signalled->signal.name;
+    entry.data = renderer_.payload(signalled->signal.payload);
+  } else if (const auto* other = std::get_if<run::member_ended>(&event)) {
+    entry.kind = kind::saga_ended;
+    entry.name = std::string(to_string(other->member.status));
+    entry.fault = other->member.fault;
+  } else if (const auto* delayed = std::get_if<run::delayed>(&event)) {
+    entry.kind = kind::delayed;
+    entry.fault = delayed->fault;
+  } else if (const auto* child = std::get_if<run::child_restarted>(&event)) {
+    entry.kind = kind::child_restarted;
+    entry.fault = child->fault;
+    entry.retry_at = child->retry_at;
+  } else if (const auto* published = std::get_if<run::published>(&event)) {
+    entry.kind = kind::status_published;
+    entry.data = renderer_.payload(published->status);
+  } else if (const auto* repair = std::get_if<run::repaired>(&event)) {
+    describe_repair(*repair, entry);
+  } else if (const auto* planned = std::get_if<run::compensation_planned>(&event)) {
+    entry.kind = kind::compensation_planned;
+    if (cursor_.iteration == saga_.state.iteration && planned->step < saga_.state.steps.size())
+      entry.name = without_callback_secrets(saga_.state.steps[planned->step].name);
+  } else {
+    return false;
+  }
+  return true;
 }
 
 result<bool> timeline_page::describe(const run::event& event, bv_saga_entry& entry) {
@@ -185,30 +233,25 @@ result<bool> timeline_page::describe(const run::event& event, bv_saga_entry& ent
     entry.kind = kind::continued;
     entry.data = renderer_.input(state.definition, continued->version, continued->input);
     if (cursor_.iteration > 0) --cursor_.iteration;
+  } else if (const auto* restarted = std::get_if<run::restarted>(&event)) {
+    entry.kind = kind::restarted;
+    entry.data = renderer_.input(state.definition, restarted->start.version, restarted->start.input);
+    if (cursor_.iteration > 0) --cursor_.iteration;
   } else if (const auto* returned = std::get_if<run::returned>(&event)) {
     entry.kind = kind::returned;
     entry.data = renderer_.payload(returned->output);
-  } else if (const auto* signalled = std::get_if<run::signalled>(&event)) {
-    entry.kind = kind::signal_received;
-    entry.name = signalled->signal.name;
-    entry.data = renderer_.payload(signalled->signal.payload);
-  } else if (const auto* other = std::get_if<run::member_ended>(&event)) {
-    entry.kind = kind::saga_ended;
-    entry.name = std::string(to_string(other->member.status));
-    entry.fault = other->member.fault;
   } else if (const auto* discarded = std::get_if<run::discarded>(&event)) {
     entry.kind = kind::discarded;
     entry.name = discarded->reason;
   } else if (const auto* compensated = std::get_if<run::compensated>(&event)) {
     entry.kind = compensated->cause == run::cause::cancel ? kind::cancelled : kind::compensated;
-  } else if (const auto* delayed = std::get_if<run::delayed>(&event)) {
-    entry.kind = kind::delayed;
-    entry.fault = delayed->fault;
+    cursor_.compensating = true;  // also if the run has restarted since
   } else if (std::holds_alternative<run::completed>(event)) {
     entry.kind = kind::completed;
-  } else if (std::holds_alternative<run::redriven>(event)) {
+  } else if (const auto* redriven = std::get_if<run::redriven>(&event)) {
     entry.kind = kind::redriven;
-  } else {
+    entry.name = redriven->reason;
+  } else if (!describe_change(event, entry)) {
     return false;
   }
   if (ends_attempt) {
@@ -245,7 +288,10 @@ void timeline_page::add_waits(bv_saga_timeline& page, bool compensating) {
   if (waits.empty() && !state.awaited_signal.empty()) waits.push_back({kind::signal, state.awaited_signal, limit});
   if (waits.empty() && state.waits_until != timestamp{}) waits.push_back({kind::time, std::nullopt, state.waits_until});
   if (waits.empty() && needs_function(state)) waits.push_back({kind::response, std::nullopt, limit});
-  if (!waits.empty() || !page.current) return;
+  const bool races_calls = page.current && !page.current->calls.empty() && !compensating && state.is_workflow &&
+                           state.history[state.current].plan.race;
+  if ((!waits.empty() && !races_calls) || !page.current) return;
+  const auto other_waits = waits.size();
   if (const auto retry_at = state.steps[state.current].retry_at; retry_at > saga_.now) {
     waits.push_back({kind::retry, std::nullopt, retry_at});
     return;
@@ -259,7 +305,7 @@ void timeline_page::add_waits(bv_saga_timeline& page, bool compensating) {
     for (const auto& one : *calls)
       if (awaits_saga(one.asked) && waits.size() < calls_shown_max && !has_ended(one))
         waits.push_back({kind::saga, saga_id(one.asked.name, one.asked.id), limit});
-  if (waits.empty()) waits.push_back({kind::response, std::nullopt, limit});
+  if (waits.size() == other_waits) waits.push_back({kind::response, std::nullopt, limit});
 }
 
 result<void> timeline_page::add_current(bv_saga_timeline& page) {
@@ -290,6 +336,7 @@ void timeline_page::add_entities(bv_saga_timeline& page) {
     if (const auto& calls = calls_of(step, compensation))
       for (const auto& one : *calls) add(entity_of(one.asked));
   };
+  if (state.parent) add(std::string(saga_type_name) + "/" + *state.parent);
   for (const auto& follower : state.followers) add(std::string(saga_type_name) + "/" + follower.saga);
   for (std::uint32_t step = 0; step < state.steps.size(); ++step) {
     const auto status = state.steps[step].status;

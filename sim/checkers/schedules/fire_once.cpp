@@ -19,7 +19,7 @@ namespace {
 
 namespace schedule = sagas::schedule;
 
-/// When each run ended, by its key; 0 if it has not.
+/// When each run first ended, by its key; 0 if it has not.
 using run_ends = std::map<node_entity, timestamp>;
 
 /// Follows the records of one schedule.
@@ -133,8 +133,8 @@ run_ends run_ends_of(const observations& all) {
     if (record.entity.type() != "saga") continue;
     for (const auto& event : record.events) {
       auto& end = runs[entity_of(record)];
-      if (event.name == "completed" || event.name == "compensated" || event.name == "discarded")
-        end = record.committed_at;
+      const bool ends = event.name == "completed" || event.name == "compensated" || event.name == "discarded";
+      if (ends && end == timestamp{}) end = record.committed_at;
     }
   }
   return runs;

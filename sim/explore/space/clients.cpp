@@ -123,7 +123,11 @@ void add_generated_clients(plan& target, const inventory& domains, chooser& rand
 }
 
 void add_services(plan& target, const inventory& domains, chooser& random) {
-  if (domains.service_tables) target.responses = draw(*domains.service_tables, random.seed()).responses;
+  if (domains.service_tables) {
+    auto declared = draw(*domains.service_tables, random.seed());
+    target.responses = std::move(declared.responses);
+    target.saga_options = declared.saga_options;
+  }
   for (const auto name : service_names(domains.hosted))
     if (std::ranges::count(target.responses, name, &service_response::service) == 0)
       target.responses.emplace_back().service = name;

@@ -90,9 +90,8 @@ result<void> check_response(const plan& what, const service_response& response) 
   if (bytes body; !from_base64(response.body_base64, body)) return bad_value("\"body_base64\" is not base64");
   if (!response.body.empty() && !response.body_base64.empty())
     return bad_value("give either \"body\" or \"body_base64\"");
-  if (response.callback_body.size() > sagas::callback_payload_size_bytes_max)
-    return bad_value("\"callback_body\" must not exceed " + std::to_string(sagas::callback_payload_size_bytes_max) +
-                     " bytes");
+  if (const auto size_max = what.saga_options.response_size_bytes_max(); response.callback_body.size() > size_max)
+    return bad_value("\"callback_body\" must not exceed " + std::to_string(size_max) + " bytes");
   if (!response.callback && (!response.callback_body.empty() || response.callback_after != span{}))
     return bad_value("\"callback_body\" and \"callback_after\" need callback = true");
   if (!is_http_service(what, response.service)) {

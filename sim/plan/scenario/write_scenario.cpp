@@ -156,6 +156,7 @@ std::string write_scenario(plan what, const file_head& head) {
       section("[world]", lines_of(what, plan{}, [](auto& fields, auto& of) { format::describe_world(fields, of); }));
   text += section("[regions]", lines_of(what.where.regions));
   text += section("[limits]", lines_of(what.bounds));
+  text += section("[sagas]", lines_of(what.saga_options));
   text += section("[retention]", lines_of(what.ends));
   text += section("[network]", lines_of(what.network));
   text += section("[processor]", lines_of(what.processor));

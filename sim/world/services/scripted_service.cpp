@@ -20,6 +20,7 @@ scripted_service::scripted_service(const std::string& name, event_heap& time, tr
     : service_endpoint(name, time, log, net, what.seed),
       double_(find_service_double(what.hosted, name)),
       is_http_(is_http_service(what, name)),
+      response_size_bytes_max_(what.saga_options.response_size_bytes_max()),
       call_back_(std::move(call_back)) {
   for (const auto& response : what.responses)
     if (response.service == name) script_.push_back(response);
@@ -104,7 +105,8 @@ result<bytes> scripted_service::approve(const incoming& call, const service_resp
 }
 
 result<bytes> scripted_service::classified(const incoming& call, sagas::http_response response) const {
-  return sagas::classify_response(name(), call.http, std::move(response), call.call.earlier_outcome_unknown);
+  return sagas::classify_response(name(), call.http, std::move(response), call.call.earlier_outcome_unknown,
+                                  response_size_bytes_max_);
 }
 
 void scripted_service::take_effect(const incoming& call, const service_response& scripted) {

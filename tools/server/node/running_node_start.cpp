@@ -98,7 +98,8 @@ running_node::parts::parts(const node_config& chosen, program of, logger& to)
       later(sagas::make_thread_timer()),
       outbound(make_outbound_clients(config, whole, time, *later, log)),
       http_services(config.others, time, *later, notes_to(log, "services")),
-      hosted(*whole.domains, with_outbound(http_services.all(), outbound), notes_to(log, "saga")) {}
+      hosted(*whole.domains, with_outbound(http_services.all(), outbound), notes_to(log, "saga"),
+             config.of<sagas::saga_settings>()) {}
 
 /// Before the store is opened, because a role change truncates the log.
 result<void> running_node::parts::prepare_region(storage::store_options& on_disk) {

@@ -20,10 +20,12 @@ const kinds: Record<Entry["kind"], [label: string, tone: Tone]> = {
   compensationStarted: ["compensation started", "bad"], stepCompensated: ["step compensated", "neutral"], signalReceived: ["signal received", "info"],
   sagaEnded: ["other saga ended", "info"], continued: ["continued", "info"], returned: ["returned", "good"], parked: ["parked", "bad"], redriven: ["redriven", "info"],
   discarded: ["discarded", "neutral"], completed: ["completed", "good"], compensated: ["compensated", "neutral"], cancelled: ["cancelled", "neutral"],
-  delayed: ["delayed", "warn"],
+  delayed: ["delayed", "warn"], restarted: ["restarted", "info"], childRestarted: ["child restarted", "warn"], compensationPlanned: ["compensation planned", "neutral"],
+  compensationSkipped: ["compensation skipped", "warn"], resultSupplied: ["result supplied", "info"], compensationRequested: ["compensation requested", "warn"],
+  statusPublished: ["status published", "info"],
 };
 
-const dataLabels: Partial<Record<Entry["kind"], string>> = { started: "Input", continued: "Input", returned: "Output" };
+const dataLabels: Partial<Record<Entry["kind"], string>> = { started: "Input", continued: "Input", restarted: "Input", returned: "Output", resultSupplied: "Result", statusPublished: "Status" };
 
 /** `entity` is TYPE/ID. */
 export function EntityLink({ entity }: { entity: string }): JSX.Element {

@@ -22,8 +22,8 @@ struct log_contents {
 
 result<log_contents> read_log_contents(const log_scanner& scan) {
   namespace run = sagas::run;
-  const std::vector bounds{
-      runtime::interest_in<run::contract, run::started, run::completed, run::compensated, run::discarded>()};
+  const std::vector bounds{runtime::interest_in<run::contract, run::started, run::restarted, run::completed,
+                                                run::compensated, run::discarded>()};
   log_contents found;
   result<void> decoded;
   BV_TRY(scan([&](const entity_key& entity, std::uint64_t version, std::span<const storage::event_view> events) {
@@ -34,6 +34,8 @@ result<log_contents> read_log_contents(const log_scanner& scan) {
       decoded = run::contract::decode(stored.payload, event);
       if (const auto* const started = std::get_if<run::started>(&event))
         found.sagas.insert(found.unfinished[entity] = started->definition);
+      else if (const auto* const restarted = std::get_if<run::restarted>(&event))
+        found.unfinished[entity] = restarted->start.definition;
       else
         found.unfinished.erase(entity);
     }

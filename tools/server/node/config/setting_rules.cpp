@@ -194,6 +194,7 @@ std::span<const sharing_rule> sharing_rules() {
       {{"shop limits telemetry", "*"}, sharing_scope::both_regions},
       {{"stripe soap", "enabled shop"}, sharing_scope::both_regions},
       {{"runtime", "remember_for_hours"}, sharing_scope::both_regions},
+      {{"sagas", "*"}, sharing_scope::both_regions},
       {{"auth", "mode"}, sharing_scope::both_regions},
       {{"auth", "operators"}},
       {{"access", "url provider sign_up local_login guests issuers tenants roles key_days key_notice_s"}},

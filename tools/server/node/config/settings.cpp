@@ -10,6 +10,8 @@
 #include "protocols/cluster/certificates/certificates.hpp"
 #include "protocols/edge/door/limit_settings.hpp"
 #include "protocols/edge/sagas/outbound.hpp"
+#include "protocols/http/settings.hpp"
+#include "sagas/engine/saga_settings.hpp"
 #include "tools/server/node/config/region_settings.hpp"
 
 namespace bv::tools {
@@ -225,6 +227,29 @@ config::table runtime_table() {
       .key("default_deadline_ms", span<milliseconds>(10, 600'000), &limits::default_deadline);
 }
 
+config::table sagas_table() {
+  using sagas::saga_settings;
+  constexpr std::int64_t payload_size_bytes_min = 64 << 10;
+  return table_of<saga_settings>("sagas")
+      .key("payload_size_bytes_max", integer(payload_size_bytes_min, sagas::configurable_payload_size_bytes_max),
+           &saga_settings::payload_size_bytes_max)
+      .key("default_retry",
+           config::choice<std::optional<sagas::retry_policy>>(
+               R"("short" or "persistent")", {{"short", std::nullopt}, {"persistent", sagas::default_undo_retry}}),
+           &saga_settings::workflow_retry);
+}
+
+/// The limits on a payload's way to its run follow `[sagas] payload_size_bytes_max`, unless the config sets them.
+void make_room_for_payloads(node_config& config) {
+  const auto& settings = std::as_const(config).of<sagas::saga_settings>();
+  if (settings.payload_size_bytes_max == 0) return;
+  const auto size_bytes = settings.command_size_bytes_max();
+  config.runtime.command_size_bytes_max = std::max(config.runtime.command_size_bytes_max, size_bytes);
+  if (size_bytes > std::as_const(config).of<http::settings>().bounds.body_size_bytes_max &&
+      !config.given.contains("[http] body_size_bytes_max"))
+    config.of<http::settings>().bounds.body_size_bytes_max = size_bytes;
+}
+
 result<std::vector<std::string>> parse_operators(const std::vector<std::string>& operators) {
   for (const auto& one : operators)
     if (!edge::believed_principal(one, "a user id")) return refused("\"" + one + "\" is not a valid user id");
@@ -292,7 +317,8 @@ std::vector<config::table> tables_of(const program& of) {
     if (!one.settings.name.empty()) all.push_back(one.settings);
     all.insert(all.end(), one.more_settings.begin(), one.more_settings.end());
   }
-  for (auto make : {cluster_table, region_table, storage_table, retention_table, runtime_table}) all.push_back(make());
+  for (auto make : {cluster_table, region_table, storage_table, retention_table, runtime_table, sagas_table})
+    all.push_back(make());
   for (const auto* service : outbound_services_of(*of.protocols)) all.push_back(service->settings);
   for (const auto& one : *of.domains)
     for (const auto& chosen : one.configurations) all.push_back(chosen.table);
@@ -322,6 +348,7 @@ config::values values_of(const node_config& config) {
 void set_values(node_config& config, config::values all) {
   each_own(config, [&]<class Part>(Part& part) { part = std::as_const(all).template of<Part>(); });
   config.others = std::move(all);
+  make_room_for_payloads(config);
 }
 
 void take_up(node_config& running, const node_config& read_again, const program& of) {

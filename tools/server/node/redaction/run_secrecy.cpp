@@ -15,6 +15,7 @@ std::uint32_t input_version_of(bytes_view encoded) {
   sagas::run::event event;
   if (encoded.empty() || !decode(encoded, event)) return 0;
   if (const auto* const started = std::get_if<sagas::run::started>(&event)) return started->version;
+  if (const auto* const restarted = std::get_if<sagas::run::restarted>(&event)) return restarted->start.version;
   const auto* const continued = std::get_if<sagas::run::continued>(&event);
   return continued ? continued->version : 0;
 }

@@ -106,6 +106,8 @@ void add_sagas(metrics_page& page, const sagas::engine_parts& engine) {
                number(seen.continuations.value()));
   page.counter("workflow_function_retries_total", "Temporary failures to run a workflow's function.",
                number(seen.function_retries.value()));
+  page.counter("saga_unread_signals_total", "Signals that were still pending when their run ended.",
+               number(seen.unread_signals.value()));
 
   metrics_page::labelled calls, failures, timeouts, broken, full, open, waiting, under_way;
   for (const auto& [name, service] : engine.services) {

@@ -144,6 +144,7 @@ struct client_script {
   std::uint16_t node = 0;  ///< number of the node that it talks to, from 0
   std::vector<client_step> steps;
   bool is_operator = false;  ///< runs the platform, as who sends a command past the network
+  std::string roles = {};    ///< separated by spaces; an operator also has the role admin
   friend bool operator==(const client_script&, const client_script&) = default;
 };
 

@@ -232,7 +232,8 @@ void client::send_copy(const shared_conversation& about) {
               .command_id = asked.command_id,
               .from = {.principal = asked.user,
                        .is_operator = script_.is_operator,
-                       .source = asked.user.empty() ? runtime::origin::node : runtime::origin::credential},
+                       .source = asked.user.empty() ? runtime::origin::node : runtime::origin::credential,
+                       .roles = script_.is_operator && !asked.user.empty() ? "admin " + script_.roles : script_.roles},
               .deadline = {},
               .expected_version = {}},
              [reply](result<runtime::receipt> got) {

@@ -190,12 +190,14 @@ class comparison {
     for (const auto& old : before) {
       const auto wanted = signature(old);
       if (std::none_of(now.begin(), now.end(), [&](const route& one) { return signature(one) == wanted; }))
-        report(where, "the route " + wanted + " was removed");
+        found.push_back({where, "the route " + wanted + " was removed", true});
     }
   }
 
   void same(const std::string& where, std::string_view what, const std::string& before, const std::string& now) {
-    if (before != now) report(where, "its " + std::string(what) + " was '" + before + "', now it is '" + now + "'");
+    if (before != now)
+      found.push_back(
+          {where, "its " + std::string(what) + " was '" + before + "', now it is '" + now + "'", what == "scope"});
   }
 
   void same_annotation(const std::string& where, const std::string& annotation, bool before, bool now) {

@@ -9,8 +9,9 @@ namespace bv::schema {
 
 /// One thing that worked with the released contracts and does not with the current ones.
 struct breach {
-  std::string where;  ///< cart.Command.addItem.quantity
-  std::string what;   ///< "is gone", "its type was Text, now it is UInt32" …
+  std::string where;             ///< cart.Command.addItem.quantity
+  std::string what;              ///< "is gone", "its type was Text, now it is UInt32" …
+  bool concerns_access = false;  ///< a route or a scope, on which no stored data depends
 };
 
 /// Compares the contracts as last released with the current ones. A breach is

@@ -39,10 +39,13 @@ result<bearer> read_claims(std::string_view token) {
       found.principal = member.text;
     else if (member.key == "scope" && member.of == type::text)
       found.scopes = split(member.text, ' ');
+    else if (member.key == "roles" && member.of == type::text)
+      found.roles = split(member.text, ' ');
     else if (member.key == "exp" && member.of == type::integer && member.integer > 0)
       found.expires_at = timestamp{std::min(member.integer, INT64_MAX / ns_per_s) * ns_per_s};
     else
-      return bad_token("must contain only sub (a user id), scope (space-separated) and exp (seconds since 1970)");
+      return bad_token(
+          "must contain only sub (a user id), scope and roles (space-separated) and exp (seconds since 1970)");
   }
   if (found.principal.empty()) return bad_token("has no user id in sub");
   found.limit = found.scopes;
@@ -166,11 +169,13 @@ result<void> credentials::check_time(const caller& who) const {
   return failure(error_kind::unauthenticated, "token_expired", "the token expired at " + to_rfc3339(who.expires_at()));
 }
 
-std::string dev_token(std::string_view principal, const std::vector<std::string>& scopes, timestamp expires_at) {
+std::string dev_token(std::string_view principal, const std::vector<std::string>& scopes, timestamp expires_at,
+                      const std::vector<std::string>& roles) {
   std::string words, text = R"({"sub":)";
   for (const auto& one : scopes) words.append(words.empty() ? "" : " ").append(one);
   schema::append_json_string(text, principal);
   schema::append_json_string(text += R"(,"scope":)", words);
+  if (!roles.empty()) schema::append_json_string(text += R"(,"roles":)", join(roles, " "));
   if (expires_at != timestamp{}) text.append(R"(,"exp":)").append(std::to_string(expires_at.ns / ns_per_s));
   return std::string(dev_prefix) + to_base64url(text + '}');
 }

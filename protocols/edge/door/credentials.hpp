@@ -61,7 +61,8 @@ class credentials {
   verifier::proven believed_;
 };
 
-/// A token of auth mode `dev`. `expires_at`: in whole seconds; 0 for never.
-std::string dev_token(std::string_view principal, const std::vector<std::string>& scopes, timestamp expires_at = {});
+/// A token of auth mode `dev`. `expires_at`: in whole seconds; 0 for never. Its roles grant no scopes.
+std::string dev_token(std::string_view principal, const std::vector<std::string>& scopes, timestamp expires_at = {},
+                      const std::vector<std::string>& roles = {});
 
 }  // namespace bv::edge

@@ -41,6 +41,16 @@ plan draw_declared(const std::vector<weighted_workload>& workloads, chooser& ran
   return drawn;
 }
 
+/// The roles of the users of an aggregate that is defined in Lua: each granted role, besides those of every user.
+std::vector<std::string> role_choices(const schema::aggregate_contract& type) {
+  std::vector<std::string> choices;
+  if (!type.state().home().starts_with("protocols/schema/dev/")) return choices;
+  for (const auto& grant : type.grants())
+    choices.push_back(grant.role == "anybody" || grant.role == "customer" ? "anybody customer"
+                                                                          : "anybody customer " + grant.role);
+  return choices;
+}
+
 void add_crowd(plan& target, const inventory& domains, const schema::aggregate_contract& type, crowd shape,
                chooser& random) {
   shape.type = type.name();
@@ -48,10 +58,12 @@ void add_crowd(plan& target, const inventory& domains, const schema::aggregate_c
   shape.commands_max = random.one_of<std::uint32_t>({6, 12, 24});
   const bool needs_operator =
       std::ranges::count(type.commands(), schema::sender::operators, &schema::command_type::sender) > 0;
+  const auto roles = role_choices(type);
   const crowd_place where{
       .contracts = domains.contracts, .in = target, .seed = random.seed(), .over_at = crowd_time_max};
   for (auto& client : make_crowd(shape, where)) {
     client.is_operator = needs_operator && random.percent(50);
+    if (!roles.empty()) client.roles = roles[target.clients.size() % roles.size()];
     target.clients.push_back(std::move(client));
   }
   if (type.deletable() && random.percent(30)) target.ends = {.type = {}, .way_back = 2s, .rest = 500ms};
@@ -160,6 +172,7 @@ client_script& add_client_like(std::vector<client_script>& group, const plan& ta
   client.name = "extra-" + std::to_string(target.clients.size() + group.size());
   client.user = sender.user.empty() ? sender.name : sender.user;
   client.is_operator = sender.is_operator;
+  client.roles = sender.roles;
   return client;
 }
 

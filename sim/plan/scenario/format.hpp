@@ -234,6 +234,7 @@ void describe(Fields& f, client_script& c) {
   f.time("start", c.start);
   f.node("node", c.node);
   f.flag("operator", c.is_operator);
+  f.text("roles", c.roles);
 }
 
 /// An asking step, and part of a command fault. `whom`: the key of the entity.

@@ -13,7 +13,7 @@ namespace {
 
 struct token_wish {
   std::string user;
-  std::vector<std::string> scopes;
+  std::vector<std::string> scopes, roles;
   std::uint32_t seconds = 0;
 };
 
@@ -24,7 +24,7 @@ int print_token(const token_wish& wish) {
   }
   // A token counts in whole seconds: it lasts at least as long as was asked for.
   const auto until = wish.seconds == 0 ? timestamp{} : edge::machine_time() + std::chrono::seconds{wish.seconds + 1};
-  std::puts(edge::dev_token(wish.user, wish.scopes, until).c_str());
+  std::puts(edge::dev_token(wish.user, wish.scopes, until, wish.roles).c_str());
   return exit_done;
 }
 
@@ -37,6 +37,8 @@ void add_token_command(CLI::App& app, invocation& call) {
   token->add_option(
       "scopes", wish->scopes,
       "Scopes, such as cart:read for the user's own cart or cart:read:any for all carts; * is every scope");
+  token->add_option("--role", wish->roles, "A role for handlers and policies to see; it grants no scopes. Repeatable")
+      ->allow_extra_args(false);
   token->add_option("--seconds", wish->seconds, "Validity in seconds; default: no expiry")
       ->check(CLI::Range(1, 31'536'000));
   token->callback([wish, &call] { call.run = [wish] { return print_token(*wish); }; });

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <boost/json/value.hpp>
 
+#include "tools/server/lua/defined/core/access_notes.hpp"
 #include "tools/server/lua/interpreter/values/names.hpp"
 #include "tools/server/lua/session.hpp"
 
@@ -43,17 +44,21 @@ result<std::string> contract_text(const std::string& name, const boost::json::ob
     return bad_declaration("name",
                            "a type name must consist of letters, digits and _, and begin with a lowercase letter");
   BV_TRY(only_known(declaration,
-                    {"doc", "domain", "state", "commands", "events", "decide", "evolve", "wake_up", "upcast"}, what));
+                    {"doc", "domain", "state", "commands", "events", "decide", "evolve", "wake_up", "upcast", "access"},
+                    what));
   BV_ASSIGN(const auto state, table_in(declaration, "state", what));
   BV_ASSIGN(const auto commands, table_in(declaration, "commands", what));
   BV_ASSIGN(const auto events, table_in(declaration, "events", what));
   BV_ASSIGN(const auto successors, successors_in(declaration, events));
+  BV_ASSIGN(const auto access, read_access(declaration, commands));
   const auto doc = text_in(declaration, "doc");
   contract_writer writer(how, &events);
   BV_TRY(writer.structure("State", state, before ? &before->state() : nullptr, true, "state",
-                          {doc.empty() ? "" : " $Bv.doc(" + capnp_text(doc) + ")", {}}));
-  BV_TRY(writer.choice("Command", commands, before ? &before->command_root() : nullptr, false, "commands"));
-  BV_TRY(writer.choice("Event", events, before ? &before->event_root() : nullptr, true, "events", successors));
+                          {(doc.empty() ? "" : " $Bv.doc(" + capnp_text(doc) + ")") + access.state, {}}));
+  BV_TRY(writer.choice("Command", commands, before ? &before->command_root() : nullptr, false, "commands",
+                       {{}, access.commands, {}}));
+  BV_TRY(writer.choice("Event", events, before ? &before->event_root() : nullptr, true, "events",
+                       {access.events, {}, successors}));
 
   auto heading = doc.empty() ? "The aggregate " + name + ", defined in Lua." : doc;
   std::ranges::replace(heading, '\n', ' ');

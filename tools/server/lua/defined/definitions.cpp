@@ -181,7 +181,9 @@ result<void> definitions::take_aggregate(const actor_definition& what, const std
   BV_ASSIGN(made.contract_text,
             contract_text(what.name, what.declaration, known ? known->contract.get() : stored, numbers_));
   BV_ASSIGN(auto now, read_contract(what.name, made.contract_text));
-  if (const auto broken = schema::breaches(before, now); !broken.empty())
+  auto broken = schema::breaches(before, now);
+  std::erase_if(broken, [](const schema::breach& one) { return one.concerns_access; });
+  if (!broken.empty())
     return failure(error_kind::conflict, "schema_incompatible",
                    "stored data would become unreadable: " + schema::describe(broken), what.name);
   BV_ASSIGN(made.contract, read_one(what.name, std::move(now)));

@@ -49,6 +49,8 @@ class definitions {
 
   /// All of them, for a node to host beside `compiled`, which must outlive them.
   [[nodiscard]] result<std::vector<domain>> domains(const std::vector<domain>& compiled = {}) const;
+  /// Those of `compiled` and of the aggregates in Lua.
+  [[nodiscard]] contracts_by_name contracts(const std::vector<domain>& compiled) const;
 
  private:
   result<void> take_aggregate(const actor_definition& what, const std::vector<domain>& compiled,
@@ -59,7 +61,6 @@ class definitions {
   result<void> take_schedule(const actor_definition& what, const std::vector<domain>& compiled);
   /// `compiled`, followed by one domain with the aggregates in Lua.
   [[nodiscard]] result<std::vector<domain>> with_aggregates(std::vector<domain> compiled) const;
-  [[nodiscard]] contracts_by_name contracts(const std::vector<domain>& compiled) const;
 
   std::filesystem::path folder_;
   numbering numbers_ = numbering::by_text;

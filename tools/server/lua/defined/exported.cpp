@@ -30,11 +30,15 @@ void replace_first(std::string& text, const std::string& old, const std::string&
 
 /// A field's line without what means nothing for its type: Lua passes over that, the contract compiler refuses it.
 std::string without_idle_notes(std::string line, const std::string& contract) {
-  const auto colon = line.find(" :");
+  constexpr std::string_view absent_member = " :Void; value @";
+  const auto absent = line.find(absent_member);
+  const bool is_nullable = absent != line.npos;
+  const auto colon = line.find(" :", is_nullable ? absent + absent_member.size() : 0);
   if (!line.starts_with("  ") || colon == line.npos) return line;
   const auto type = line.substr(colon + 2, line.find_first_of(" ;", colon + 2) - colon - 2);
-  if (type == "Int64" || type == "Float64" || type == "Bool" || contract.find("enum " + type + " {") != contract.npos)
-    replace_first(line, " $Bv.optional", "");
+  const bool is_scalar =
+      type == "Int64" || type == "Float64" || type == "Bool" || contract.find("enum " + type + " {") != contract.npos;
+  if (is_scalar && !is_nullable) replace_first(line, " $Bv.optional", "");
   for (const char* const limit : {" $Bv.min(", " $Bv.max("})
     if (const auto at = line.find(limit); at != line.npos && type != "Int64")
       line.erase(at, line.find(')', at) + 1 - at);

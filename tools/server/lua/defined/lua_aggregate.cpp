@@ -48,7 +48,7 @@ struct encoded_state final : runtime::entity_state {
 };
 
 void push_context(lua_State* in, const runtime::context& about) {
-  lua_createtable(in, 0, 6);
+  lua_createtable(in, 0, 7);
   const auto set = [in](const char* name) { lua_setfield(in, -2, name); };
   push_instant(in, about.now);
   set("now");
@@ -58,6 +58,8 @@ void push_context(lua_State* in, const runtime::context& about) {
   set("version");
   push_text(in, about.principal);
   set("principal");
+  push_roles(in, about.roles);
+  set("roles");
   push_text(in, about.command_id);
   set("command_id");
   lua_pushinteger(in, static_cast<lua_Integer>(about.random >> 1));

@@ -9,6 +9,7 @@
 
 #include "base/text/text_file.hpp"
 #include "sagas/engine/linking/link_domains.hpp"
+#include "tools/server/lua/defined/core/access_notes.hpp"
 #include "tools/server/lua/defined/core/pure_functions.hpp"
 #include "tools/server/lua/defined/sagas/lua_saga.hpp"
 #include "tools/server/lua/interpreter/convert.hpp"
@@ -126,6 +127,14 @@ result<void> take_all(definitions& into, const std::vector<written_definition>& 
     if (taken) continue;
     taken.error().message.insert(0, one.place + ": " + title_of(one.what) + ": ");
     return taken;
+  }
+  const auto contracts = into.contracts(compiled);
+  for (const auto& one : all) {
+    if (one.what.kind != definition_kind::aggregate) continue;
+    auto found = check_access_targets(*contracts.at(one.what.name), contracts);
+    if (found) continue;
+    found.error().message.insert(0, one.place + ": " + title_of(one.what) + ": ");
+    return found;
   }
   return {};
 }

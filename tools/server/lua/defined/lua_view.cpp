@@ -9,6 +9,7 @@
 #include "base/schema/json/json.hpp"
 #include "base/signature.hpp"
 #include "base/text/split.hpp"
+#include "tools/server/lua/defined/core/access_notes.hpp"
 #include "tools/server/lua/defined/core/contract_writer.hpp"
 #include "tools/server/lua/defined/core/declared_values.hpp"
 #include "tools/server/lua/defined/core/pure_functions.hpp"
@@ -50,7 +51,7 @@ class lua_query final : public runtime::query_handler {
 
   result<bytes> answer(bytes_view parameters, const runtime::asking& from, std::string_view tenant) const override {
     BV_ASSIGN(const auto asked, schema::to_json(contract().parameters(), parameters));
-    BV_TRY(schema::to_message(contract().parameters(), asked));  // not every wire has checked the limits
+    BV_TRY(schema::to_stored_message(contract().parameters(), asked));  // not every wire has checked the limits
     const auto status = table_->status();
     if (auto running = check_running(status); !running && !from.accepts_stale) {
       if (status.stopped_at->entity.starts_with(std::string(tenant) + "/"))
@@ -73,7 +74,7 @@ class lua_query final : public runtime::query_handler {
     });
     if (done) return found;
     // The rows of the version before are served meanwhile, and may not be what this one expects.
-    if (status.rebuilding && done.error().kind != error_kind::conflict)
+    if (status.rebuilding && done.error().kind != error_kind::conflict && done.error().kind != error_kind::forbidden)
       return failure(error_kind::unavailable, "projection_not_ready",
                      "the read model " + of_->name + " is being rebuilt; retry shortly");
     return failure(done.error());
@@ -92,9 +93,11 @@ class lua_query final : public runtime::query_handler {
       lua_pop(in, 2);
     }
     lua_rotate(in, 1, -1);
-    lua_createtable(in, 0, 1);
+    lua_createtable(in, 0, 2);
     push_text(in, signature::of(from.principal).principal);
     lua_setfield(in, -2, "principal");
+    push_roles(in, from.roles);
+    lua_setfield(in, -2, "roles");
     pure_functions::call(in, 3, 1);
   }
 
@@ -175,7 +178,7 @@ result<declared_query> write_query(contract_writer& to, const std::string& view,
   if (!is_name(key) || !query)
     return bad_declaration(where,
                            "write a query as in list_seats = {parameters = {…}, ask = function(query, rows) … end}");
-  BV_TRY(only_known(*query, {"doc", "route", "parameters", "answer", "ask"}, "a query", where));
+  BV_TRY(only_known(*query, {"doc", "route", "parameters", "answer", "ask", "scope", "everybodys"}, "a query", where));
   if (text_in(*query, "ask") != declared_function) return bad_declaration(where, "a query needs `ask`, a function");
   const auto part = [&](const char* name) -> result<json::object> {
     return query->contains(name) ? table_in(*query, name, "a query", where) : json::object();
@@ -193,6 +196,8 @@ result<declared_query> write_query(contract_writer& to, const std::string& view,
           ") $Bv.route(method = \"GET\", path = \"" + route + "\") $Bv.answers(\"" + name + "Answer\")",
       {}},
       told;
+  BV_ASSIGN(const auto access, query_access_notes(*query, where));
+  asked.notes += access;
   if (paged) {
     asked.fields = {
         {"limit", "UInt32 = 50 $Bv.min(1) $Bv.max(200)"},

@@ -2,6 +2,7 @@
 repl_rules_prelude = configure_file(input: 'core/rules_prelude.cpp.in', output: 'rules_prelude.cpp',
   configuration: {'prelude': fs.read('core/rules.lua')})
 lua_sources += files(
+  'core/access_notes.cpp', 'core/field_options.cpp',
   'core/contract_writer.cpp', 'core/field_restrictions.cpp', 'core/messages.cpp', 'core/pure_functions.cpp',
   'sagas/arguments.cpp', 'sagas/call_results.cpp', 'sagas/calls.cpp', 'sagas/discarded_calls.cpp',
   'sagas/http_request.cpp', 'sagas/lua_saga.cpp', 'sagas/lua_schedule.cpp', 'sagas/lua_workflow.cpp',

@@ -9,6 +9,7 @@
 #include "base/schema/json/json.hpp"
 #include "base/schema/nearest.hpp"
 #include "base/schema/shared_contracts.hpp"
+#include "tools/server/lua/defined/core/field_options.hpp"
 #include "tools/server/lua/defined/core/field_restrictions.hpp"
 #include "tools/server/lua/interpreter/convert.hpp"
 
@@ -23,8 +24,6 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 6> kinds{{{"
                                                                               {"boolean", "Bool"},
                                                                               {"money", "Money"},
                                                                               {"instant", "Int64"}}};
-constexpr std::string_view annotations[] = {"1",    "min",   "max",    "doc",          "optional",
-                                            "list", "since", "secret", "retracted_by", "derived_from"};
 
 /// With which version of its definition a field, command or event came.
 std::int64_t since_of(const json::value& what) {
@@ -102,20 +101,24 @@ result<void> keeps_all(const json::object& fields, const schema::struct_type* be
   return {};
 }
 
-result<contract_writer::kind_text> annotate(contract_writer::kind_text made, const json::object& with,
-                                            const std::string& where) {
-  const bool sized = made.type == "Text" || made.type.starts_with("List");
-  for (const auto& [name, note] : {std::pair{"min", sized ? "minLength" : "min"}, {"max", sized ? "maxLength" : "max"}})
-    if (const auto* limit = with.if_contains(name)) {
-      if (!limit->is_int64()) return bad_declaration(where, std::string(name) + " must be an integer");
-      made.notes.append(" $Bv.").append(note).append("(").append(std::to_string(limit->get_int64())).append(")");
-    }
-  if (const auto* doc = with.if_contains("doc"); doc && doc->is_string())
-    made.notes.append(" $Bv.doc(").append(capnp_text(doc->get_string())).append(")");
-  if (const auto* optional = with.if_contains("optional");
-      optional && *optional == json::value(true) && made.notes.find("optional") == made.notes.npos)
-    made.notes += " $Bv.optional";
-  return made;
+/// A scalar that can be absent has another layout than one that cannot.
+result<void> keeps_presence(const contract_writer::kind_text& now, const schema::field* before,
+                            const std::string& where) {
+  if (!before || !now.is_scalar || !schema::is_inline(before->of) ||
+      before->presence_slot.has_value() == now.has_presence)
+    return {};
+  return failure(
+      error_kind::conflict, "schema_incompatible",
+      std::string(now.has_presence ? "`nullable` was added" : "`nullable` was removed") +
+          ", which changes how the field is stored. Keep the field as it was, and add a new one with `since`",
+      where);
+}
+
+/// A field's line in the schema. It takes the next numbers from `ordinal`.
+std::string field_line(const std::string& name, const contract_writer::kind_text& kind, int& ordinal) {
+  const auto absent = kind.has_presence ? " :union { absent @" + std::to_string(ordinal++) + " :Void; value" : "";
+  return "  " + name + absent + " @" + std::to_string(ordinal++) + " :" + kind.type + kind.notes +
+         (kind.has_presence ? "; }\n" : ";\n");
 }
 
 /// The annotation of an event that an upcaster replaces; empty for any other. `names`: all events, by number.
@@ -184,9 +187,12 @@ std::string text_in(const json::object& of, std::string_view name, std::string o
 }
 
 result<schema::contract_set> read_contract_file(const std::string& path, const std::string& text) {
-  return schema::parse_contracts({{"protocols/schema/bv.capnp", std::string(schema::shared_contracts::vocabulary)},
-                                  {"protocols/schema/common.capnp", std::string(schema::shared_contracts::common)},
-                                  {path, text}});
+  BV_ASSIGN(auto contracts,
+            schema::parse_contracts({{"protocols/schema/bv.capnp", std::string(schema::shared_contracts::vocabulary)},
+                                     {"protocols/schema/common.capnp", std::string(schema::shared_contracts::common)},
+                                     {path, text}}));
+  BV_TRY(check_examples(contracts));
+  return contracts;
 }
 
 std::string contract_writer::file(const std::string& path, const std::string& notes) const {
@@ -231,7 +237,7 @@ result<contract_writer::kind_text> contract_writer::enumeration(const std::strin
                    "its values were " + all + ": keep them in this order, and append new ones", where);
   }
   done_ += text + "}\n\n";
-  return kind_text{name, ""};
+  return kind_text{name, "", true};
 }
 
 result<contract_writer::kind_text> contract_writer::kind(const std::string& name, const json::value& what,
@@ -242,9 +248,11 @@ result<contract_writer::kind_text> contract_writer::kind(const std::string& name
     if (text.find('|') != text.npos) return enumeration(name, text, before, where);
     for (const auto& [known, type] : kinds)
       if (text == known)
-        return kind_text{std::string(type), text == "instant"           ? " $Bv.instant"
-                                            : text == "money" && stored ? " $Bv.optional"
-                                                                        : ""};
+        return kind_text{std::string(type),
+                         text == "instant"           ? " $Bv.instant"
+                         : text == "money" && stored ? " $Bv.optional"
+                                                     : "",
+                         text != "text" && text != "money"};
     return bad_declaration(
         where,
         "'" + std::string(text) +
@@ -259,17 +267,10 @@ result<contract_writer::kind_text> contract_writer::kind(const std::string& name
     BV_TRY(structure(name, *of, before ? before->structure : nullptr, stored, where));
     return kind_text{name, ""};
   }
-  for (const auto& [key, value] : *of)
-    if (std::ranges::find(annotations, std::string_view(key)) == std::end(annotations))
-      return bad_declaration(
-          where, "a field has min, max, doc, optional, since, secret, retracted_by and derived_from, not '" +
-                     std::string(key) + "'");
   kind_text made;
   if (const auto* element = of->if_contains("list")) {
     if (const auto* options = element->if_object(); options && options->contains("1"))
-      for (const std::string option : {"secret", "retracted_by", "derived_from"})
-        if (options->contains(option))
-          return bad_declaration(where, "`" + option + "` applies to a field, not to the elements of a list");
+      BV_TRY(check_element_options(*options, where));
     BV_ASSIGN(made, kind(name, *element, before, false, where));
     if (made.type.starts_with("List("))
       return bad_declaration(where, "a list can't hold lists: write {list = {items = {list = …}}}");
@@ -277,7 +278,7 @@ result<contract_writer::kind_text> contract_writer::kind(const std::string& name
   } else {
     BV_ASSIGN(made, kind(name, of->at("1"), before, stored, where));
   }
-  return annotate(std::move(made), *of, where);
+  return with_field_options(std::move(made), *of, where);
 }
 
 result<void> contract_writer::structure(const std::string& name, const json::object& declared,
@@ -301,18 +302,12 @@ result<void> contract_writer::structure(const std::string& name, const json::obj
     if (!is_name(field))
       return bad_declaration(place, "a name must consist of letters, digits and _, and begin with a lowercase letter");
     const auto camel = camel_case(field);
-    BV_ASSIGN(const auto of,
-              kind(name + type_name(field), fields.at(field), before ? before->find(camel) : nullptr, stored, place));
+    const auto* const old = before ? before->find(camel) : nullptr;
+    BV_ASSIGN(auto of, kind(name + type_name(field), fields.at(field), old, stored, place));
+    BV_TRY(keeps_presence(of, old, place));
     BV_ASSIGN(const auto restrictions, restriction_notes(fields, field, events_, place));
-    text.append("  ")
-        .append(camel)
-        .append(" @")
-        .append(std::to_string(ordinal++))
-        .append(" :")
-        .append(of.type)
-        .append(of.notes)
-        .append(restrictions)
-        .append(";\n");
+    of.notes += restrictions;
+    text += field_line(camel, of, ordinal);
   }
   add_own();
   done_ += text + "}\n\n";
@@ -321,12 +316,12 @@ result<void> contract_writer::structure(const std::string& name, const json::obj
 
 result<void> contract_writer::choice(const std::string& name, const json::object& members,
                                      const schema::struct_type* before, bool stored, const std::string& where,
-                                     const std::map<std::string, std::string>& successors) {
+                                     const choice_notes& notes) {
   BV_TRY(take(name, where));
   const auto filling = "unused" + name;
   BV_TRY(keeps_all(members, before, where, filling));
   if (how_ == numbering::by_text) BV_TRY(keeps_order(members, before, where, filling));
-  std::string text = "struct " + name + " {\n  union {\n";
+  std::string text = "struct " + name + notes.of_union + " {\n  union {\n";
   std::size_t ordinal = 0;
   const auto fill = [&] {
     const auto unused = filling + std::to_string(ordinal);
@@ -357,7 +352,8 @@ result<void> contract_writer::choice(const std::string& name, const json::object
     BV_TRY(structure(type_name(member),
                      command ? without(*fields, {"timer", "internal"}) : without(*fields, {"deletes"}),
                      old ? old->structure : nullptr, stored, place));
-    BV_ASSIGN(const auto replaced, replacement_note(member, names, successors));
+    BV_ASSIGN(const auto replaced, replacement_note(member, names, notes.successors));
+    const auto access = notes.of_members.find(camel_case(member));
     text.append("    ")
         .append(camel_case(member))
         .append(" @")
@@ -365,6 +361,7 @@ result<void> contract_writer::choice(const std::string& name, const json::object
         .append(" :")
         .append(type_name(member))
         .append(replaced)
+        .append(access == notes.of_members.end() ? "" : access->second)
         .append(says("deletes")    ? " $Bv.deletes;\n"
                 : says("timer")    ? " $Bv.internal $Bv.timer;\n"
                 : says("internal") ? " $Bv.internal;\n"

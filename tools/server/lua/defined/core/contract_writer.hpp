@@ -26,11 +26,20 @@ class contract_writer {
   /// What a field is, as the schema says it: its type and its annotations.
   struct kind_text {
     std::string type, notes;
+    bool is_scalar = false;     ///< a number, a boolean, an instant or an enum
+    bool has_presence = false;  ///< a scalar that can be absent
   };
   /// What a struct has besides the declared fields: annotations, and fields by name and type.
   struct additions {
     std::string notes;
     std::vector<std::pair<std::string, std::string>> fields;
+  };
+
+  /// The annotations of a union. The keys are names of members, in camel case.
+  struct choice_notes {
+    std::string of_union;
+    std::map<std::string, std::string> of_members;
+    std::map<std::string, std::string> successors;  ///< for each event that has an upcaster, the one that replaces it
   };
 
   /// `events`: the declared events, if the structs are an aggregate's. They must outlive the writer.
@@ -41,10 +50,9 @@ class contract_writer {
   result<void> structure(const std::string& name, const boost::json::object& declared,
                          const schema::struct_type* before, bool stored, const std::string& where,
                          const additions& besides = {});
-  /// The Command or Event union, and a struct for each member. `successors`: for each event that has an upcaster, the
-  /// member that replaces it, both in camel case.
+  /// The Command or Event union, and a struct for each member.
   result<void> choice(const std::string& name, const boost::json::object& members, const schema::struct_type* before,
-                      bool stored, const std::string& where, const std::map<std::string, std::string>& successors = {});
+                      bool stored, const std::string& where, const choice_notes& notes);
 
   /// All of them as the text of a .capnp file; `notes` are the file's own annotations.
   [[nodiscard]] std::string file(const std::string& path, const std::string& notes = {}) const;
@@ -62,7 +70,7 @@ class contract_writer {
   std::map<std::string, std::string> taken_;  ///< names of types, and what has them
 };
 
-/// Reads such a text. Errors: `schema_invalid`.
+/// Reads such a text. Errors: `schema_invalid`; `bad_declaration` for an invalid example.
 result<schema::contract_set> read_contract_file(const std::string& path, const std::string& text);
 
 // For reading declarations. `what`: "an aggregate"; `where`: the place of `of` in the declaration.

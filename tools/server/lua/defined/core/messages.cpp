@@ -10,6 +10,7 @@
 #include "base/schema/nearest.hpp"
 #include "base/schema/wire_layout.hpp"
 #include "base/signature.hpp"
+#include "base/text/split.hpp"
 #include "tools/server/lua/defined/core/contract_writer.hpp"
 #include "tools/server/lua/interpreter/convert.hpp"
 #include "tools/server/lua/interpreter/sandbox/machine.hpp"
@@ -65,7 +66,7 @@ std::pair<std::uint16_t, std::string> member_at(lua_State* in, int index, const 
 }
 
 result<bytes> member_message(const schema::struct_type& root, std::uint16_t which, const std::string& fields) {
-  return schema::to_message(root, "{\"" + root.fields()[which].name + "\":" + fields + "}");
+  return schema::to_stored_message(root, "{\"" + root.fields()[which].name + "\":" + fields + "}");
 }
 
 }  // namespace
@@ -75,7 +76,7 @@ void push_member(lua_State* in, const schema::struct_type& root, bytes_view mess
   const auto& member = root.fields()[which];
   std::string text;
   if (const auto sound = schema::append_member_json(text, root, which, message); !sound) raise(in, sound.error());
-  if (checked) value_or_raise(in, schema::to_message(*member.structure, text));
+  if (checked) value_or_raise(in, schema::to_stored_message(*member.structure, text));
   push_json_text(in, text, member.structure);
   push_text(in, member.name);
   lua_rawseti(in, -2, 1);
@@ -89,7 +90,7 @@ bytes message_at(lua_State* in, int index, const schema::struct_type& type, std:
   if (!lua_istable(in, index)) raise_invalid(in, "script_failed", std::string(what) + " must be a table");
   std::string text;
   append_object(text, in, index, type);
-  return value_or_raise(in, schema::to_message(type, text));
+  return value_or_raise(in, schema::to_stored_message(type, text));
 }
 
 std::string json_text_at(lua_State* in, int index, const schema::struct_type& type, std::string_view what) {
@@ -113,6 +114,7 @@ std::pair<std::uint16_t, std::string> command_fields_at(lua_State* in, int index
 
 result<bytes> command_message(const schema::aggregate_contract& of, std::uint16_t ordinal, std::string_view fields) {
   schema::message_draft draft(of, of.commands()[ordinal]);
+  draft.accept_stored_values();
   draft.set_body(fields);
   return draft.finish();
 }
@@ -145,6 +147,14 @@ result<std::vector<followed_event>> followed_events(const boost::json::object& t
     found.push_back({key, *of, static_cast<std::uint16_t>(event->ordinal)});
   }
   return found;
+}
+
+void push_roles(lua_State* in, std::string_view roles) {
+  lua_newtable(in);
+  for (const auto& role : split(roles, ' ')) {
+    lua_pushboolean(in, 1);
+    lua_setfield(in, -2, role.c_str());
+  }
 }
 
 void push_envelope(lua_State* in, const runtime::logged_event& event) {

@@ -56,4 +56,7 @@ result<std::vector<followed_event>> followed_events(const boost::json::object& t
 /// What such a function is told besides the event: id, type, version, at, principal.
 void push_envelope(lua_State* in, const runtime::logged_event& event);
 
+/// Pushes the space-separated roles as a set: {staff = true}.
+void push_roles(lua_State* in, std::string_view roles);
+
 }  // namespace bv::repl

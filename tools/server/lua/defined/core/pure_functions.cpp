@@ -82,13 +82,29 @@ bool is_deliberate(lua_State* in) {
   return plain;
 }
 
+/// The kind that the options of reject() ask for, as in {status = 403}.
+error_kind rejection_kind(lua_State* in, int options) {
+  if (!lua_istable(in, options) || lua_getfield(in, options, "status") == LUA_TNIL) return error_kind::conflict;
+  switch (lua_tointeger(in, -1)) {
+    case 400: return error_kind::invalid;
+    case 403: return error_kind::forbidden;
+    case 404: return error_kind::not_found;
+    case 409: return error_kind::conflict;
+    default: raise_invalid(in, "script_failed", "the status of `reject` must be 400, 403, 404 or 409");
+  }
+}
+
 /// reject("coupon_used_up", "it was used as often as it may be"). Clients read it, so it tells no line.
 int reject(lua_State* in) {
-  const error why{error_kind::conflict, text_argument(in, 1), optional_text_argument(in, 2), {}};
+  const error why{rejection_kind(in, 3), text_argument(in, 1), optional_text_argument(in, 2), {}};
   if (why.code.empty()) raise_invalid(in, "script_failed", "`reject` needs a code, such as \"sold_out\"");
   push_error(in, why);
   lua_pushnil(in);
   lua_setfield(in, -2, "position");
+  if (why.kind != error_kind::conflict) {  // without the metatable, it is_deliberate()
+    lua_pushnil(in);
+    lua_setmetatable(in, -2);
+  }
   return lua_error(in);
 }
 

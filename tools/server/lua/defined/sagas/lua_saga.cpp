@@ -88,7 +88,7 @@ result<std::vector<std::string>> owner_signals_in(const json::object& declaratio
 
 void set_input_conversions(sagas::definition& saga, const std::shared_ptr<const saga_script>& script) {
   const auto normalize = [script](std::string_view input) -> result<std::string> {
-    BV_ASSIGN(const auto message, schema::to_message(*script->input, input));
+    BV_ASSIGN(const auto message, schema::to_stored_message(*script->input, input));
     return schema::to_json(*script->input, message);
   };
   saga.input_type = [script]() -> const schema::struct_type& { return *script->input; };

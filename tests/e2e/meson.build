@@ -10,7 +10,8 @@ debian_python = find_program('/usr/bin/python3')  # it has Debian's libraries, w
 bare_tests = ['ca_test', 'caf_gateway_test', 'changed_rules_test', 'cluster_restart_test', 'cluster_test', 'door_test', 'health_test', 'http_test',
   'listeners_test', 'lua_workflow_test', 'members_test', 'metrics_test', 'node_test', 'people_test', 'read_models_test', 'region_test', 'repl_test',
   'retention_test', 's3_backup_test', 'saga_faults_test', 'saga_signals_test', 'schedules_test', 'services_test', 'tls_test',
-  'trace_context_test', 'trace_propagation_test', 'upcasting_and_deletion_test', 'vault_test', 'websocket_test']
+  'trace_context_test', 'trace_propagation_test', 'lua_access_test', 'optional_fields_test',
+  'upcasting_and_deletion_test', 'vault_test', 'websocket_test']
 # What some runs leave out: what only measures, what has one thread, what takes minutes to do the same many times, and what looks at answers alone, on ways
 # through the node that others take as well.
 extra_suites = {'description_test': ['answers'], 'released_test': ['answers'], 'contracts_test': ['answers'],
@@ -52,6 +53,7 @@ foreach name, seconds : {
   'kept_test': 300,
   'listeners_test': 180,
   'links_under_load_test': 600,
+  'lua_access_test': 240,
   'lua_domain_test': 400,
   'lua_workflow_test': 240,
   'manual_test': 300,
@@ -59,6 +61,7 @@ foreach name, seconds : {
   'metrics_test': 180,
   'schedules_test': 120,
   'node_test': 300,
+  'optional_fields_test': 240,
   'own_writes_test': 300,
   'people_test': 300,
   'privacy_test': 300,

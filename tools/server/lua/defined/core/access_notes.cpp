@@ -48,15 +48,16 @@ result<std::string> scope_note(const json::object& table, const std::string& whe
   return " $Bv.scope(" + capnp_text(scope) + ")";
 }
 
-bool declares_scalar(const json::object& fields, const std::string& name) {
+/// Such as "text" or "draft | sent"; empty for a list, a struct or an unknown field.
+std::string declared_type(const json::object& fields, const std::string& name) {
   for (const auto& [declared, value] : fields) {
     if (camel_case(declared) != name) continue;
     const auto* type = &value;
     while (type && type->is_structured())
       type = type->is_array() ? type->get_array().if_contains(0) : type->get_object().if_contains("1");
-    return type && type->is_string() && *type != "money";
+    return type && type->is_string() ? std::string(type->get_string()) : "";
   }
-  return false;
+  return {};
 }
 
 /// With the names in braces in camel case.
@@ -67,7 +68,7 @@ result<std::string> path_template(const std::string& written, const json::object
   for (const auto& segment : split(written, '/')) {
     const bool braces = segment.starts_with('{') && segment.ends_with('}');
     const auto name = braces ? camel_case(segment.substr(1, segment.size() - 2)) : "";
-    if (braces && name != "id" && !declares_scalar(fields, name))
+    if (const auto type = declared_type(fields, name); braces && name != "id" && (type.empty() || type == "money"))
       return bad_declaration(where, segment + " is neither {id} nor a text, number or enum field of the command");
     if (!braces && !re2::RE2::FullMatch(segment, "[A-Za-z0-9_-]+"))
       return bad_declaration(where, "each path segment must be letters, digits, _ and -, or a name in braces");
@@ -78,7 +79,23 @@ result<std::string> path_template(const std::string& written, const json::object
   return path;
 }
 
-/// The arguments `success`, `location` and `prefix` of a command's `$Bv.route`.
+/// A template that the node fills from a command, with the names in braces in camel case.
+result<std::string> text_template(const std::string& written, const json::object& fields, const std::string& where) {
+  static const re2::RE2 placeholder(R"(([^{}]*)\{(\w+)\})");
+  std::string text;
+  re2::StringPiece rest(written);
+  for (std::string before, name; re2::RE2::Consume(&rest, placeholder, &before, &name);) {
+    if (name != "id" && declared_type(fields, camel_case(name)) != "text")
+      return bad_declaration(where, "{" + name + "} is neither {id} nor a text field of the command");
+    text.append(before).append("{").append(camel_case(name)).append("}");
+  }
+  const std::string end(rest.data(), rest.size());
+  if (written.empty() || end.find_first_of("{}") != end.npos)
+    return bad_declaration(where, "it must be a string with names in braces, as in \"repair-{id}\"");
+  return text + end;
+}
+
+/// The arguments `success`, `location`, `saga` and `prefix` of a command's `$Bv.route`.
 result<std::string> response_arguments(const json::object& table, const json::object& fields,
                                        const std::string& where) {
   std::string arguments;
@@ -89,7 +106,14 @@ result<std::string> response_arguments(const json::object& table, const json::ob
   }
   if (table.contains("location")) {
     BV_ASSIGN(const auto location, path_template(text_in(table, "location"), fields, where + ".location"));
+    BV_TRY(text_template(location, fields, where + ".location"));
     arguments += ", location = " + capnp_text(location);
+  }
+  if (table.contains("saga")) {
+    if (!table.contains("location"))
+      return bad_declaration(where, "`saga` needs a `location`, from which the outcome is read");
+    BV_ASSIGN(const auto run, text_template(text_in(table, "saga"), fields, where + ".saga"));
+    arguments += ", saga = " + capnp_text(run);
   }
   if (table.contains("prefix")) {
     const auto prefix = text_in(table, "prefix");
@@ -104,7 +128,7 @@ result<std::string> response_arguments(const json::object& table, const json::ob
 /// `fields` are those of the command, or null for the state.
 result<std::string> route_note(const json::object& table, const json::object* fields, const std::string& where) {
   if (!table.contains("route")) {
-    for (const std::string key : {"entity", "success", "location", "prefix"})
+    for (const std::string key : {"entity", "success", "location", "prefix", "saga"})
       if (table.contains(key)) return bad_declaration(where, "`" + key + "` needs a `route`");
     return std::string();
   }
@@ -132,7 +156,7 @@ result<std::string> route_note(const json::object& table, const json::object* fi
 
 result<std::string> command_access_notes(const json::object& table, const json::object& fields,
                                          const std::string& where) {
-  BV_TRY(only_known(table, {"route", "entity", "prefix", "success", "location", "scope", "sender"},
+  BV_TRY(only_known(table, {"route", "entity", "prefix", "success", "location", "saga", "scope", "sender"},
                     "a command's access", where));
   for (const auto* const mark : {"internal", "timer"})
     if (const auto* const value = fields.if_contains(mark); value && *value == json::value(true))

@@ -1,5 +1,5 @@
 """Remote handlers that hang for one entity, round integers, or change their rules."""
-# covers: tools/server/remote/wide_integers.cpp
+# covers: tools/server/remote/json/wide_integers.cpp
 import json
 import threading
 import unittest

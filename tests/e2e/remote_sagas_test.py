@@ -378,7 +378,7 @@ class sdk_test(unittest.TestCase):
     def test_only_events_change_the_state(self) -> None:
         self.assertIn("evolve.cleared must not be async", self.decide("clear")["failed"])
         self.assertEqual(self.decide("take"), {"id": 1, "events": [{"taken": {"item": 1}}], "state": {"items": [2, 3]}})
-        self.assertEqual(self.post(b" " * (64 * 2**20 + 1))[0], 413)
+        self.assertEqual(self.post(b" " * (128 * 2**20 + 1))[0], 413)
 
     def test_a_restart_replaces_the_socket_only_of_a_handler_that_has_ended(self) -> None:
         self.assertIn("EADDRINUSE", subprocess.run(self.command, capture_output=True, text=True, timeout=60).stderr)

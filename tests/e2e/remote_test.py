@@ -266,7 +266,7 @@ class remote_test(unittest.TestCase):
             (each(lambda _: {"rejected": {"code": "made_up"}}), 500, "handler_answer_invalid"),
             (each(lambda _: {"failed": "a secret"}), 500, "handler_failed"),
             (lambda _: (200, b"\xff<html>"), 500, "handler_answer_invalid"),
-            (lambda calls: (200, each(selling(1))(calls)[1] + b" " * (5 << 20)), 503, "handler_unavailable"),
+            (lambda calls: (200, each(selling(1))(calls)[1] + b" " * (65 << 20)), 503, "handler_unavailable"),
             (lambda calls: (500, each(selling(1))(calls)[1]), 503, "handler_unavailable"),
         ]
         for liar.say, status, code in lies:

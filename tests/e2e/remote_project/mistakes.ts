@@ -1,5 +1,5 @@
 // The compiler must reject each marked line.
-import { aggregate, query, reject, saga, schedule, stateOf, to, toSaga, view, type AggregateRules, type Immutable } from "./bv.js";
+import { aggregate, code as codeStep, query, reject, saga, schedule, stateOf, to, toSaga, view, type AggregateRules, type Immutable } from "./bv.js";
 
 // @ts-expect-error no such aggregate
 to("purses", "p", "close");
@@ -78,4 +78,41 @@ view("rows", {
   on: { "purse.closed": (_, rows) => rows.put("key", { purse: "p", total: 1 }) },
   // @ts-expect-error no such parameter
   queries: { GetTotal: { get: [{ parameter: "id" }] } },
+});
+
+saga("steps", {
+  async run(run) {
+    const row = await run.step("read", async () => ({ id: 1, at: new Date(), tags: ["a"], pair: [1, "b"] as [number, string] }));
+    void [row.at.length, row.tags[0]?.length, row.pair[1].length];
+    // @ts-expect-error a date is recorded as a string
+    row.at.getTime();
+    const charge = codeStep("charge", () => (row.id > 0 ? { id: "c1" } : reject("declined")));
+    await run.call(charge, { compensate: ({ id }) => to("purse", id, "close") });
+    // @ts-expect-error the result has no such field
+    await run.call(charge, { compensate: ({ key }) => to("purse", key, "close") });
+    // @ts-expect-error a compensation's function must not be async
+    await run.call(charge, { compensate: async ({ id }) => to("purse", id, "close").target });
+    await run.all([charge, stateOf("purse", "p")], { compensate: [({ id }) => to("purse", id, "close"), null] });
+    await run.all([charge, charge], { compensate: ["a", "b"].map((id) => to("purse", id, "close")) });
+
+    const [[charged, fault]] = await run.tryAll([charge]);
+    // @ts-expect-error the call may have failed
+    void charged.id;
+    if (!fault) void charged.id;
+
+    const won = await run.race([charge, stateOf("purse", "p")], { signals: ["cancel"], timeout: 1 });
+    if (won.call === 0) void won.result.id;
+    if (won.signal) run.respond(won.payload.length, won.request);
+    // @ts-expect-error the other call's result
+    if (won.call === 1) void won.result?.id;
+    // @ts-expect-error not a signal of the race
+    void (won.signal === "stop");
+
+    const input = { parcel: "p", purse: "p" };
+    void (await run.call(toSaga(child, "c", input, { restarts: 1, onFailure: "escalate" }))).paid;
+    // @ts-expect-error the child may have failed
+    void (await run.call(toSaga(child, "c", input, { onFailure: "continue" }))).paid;
+    // @ts-expect-error a detached child returns nothing
+    void (await run.call(toSaga(child, "c", input, { detached: true }))).paid;
+  },
 });

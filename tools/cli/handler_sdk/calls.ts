@@ -1,6 +1,6 @@
 // The calls that a saga can make
 
-/** Describes a call. Nothing happens until it is passed to `run.call`, `run.try` or `run.all`. */
+/** Describes a call. Nothing happens until it is passed to a step, such as `run.call`. */
 export class Call<Result = unknown> {
   /** What a replay must repeat. */
   readonly target: Json;
@@ -135,6 +135,8 @@ export interface Signal<Name extends string = string> {
   payload: string;
   /** The parsed payload, or undefined if it is not JSON. */
   json: unknown;
+  /** For `run.respond` and `run.rejectSignal`. Empty if the sender does not wait. Not enumerable. */
+  readonly request: string;
 }
 
 /** A payload that is not a string is sent as JSON. */
@@ -145,16 +147,46 @@ export type SagaReference<Input = never, Output = unknown> = SagaDefinition<Inpu
 
 const nameOfSaga = (saga: SagaReference): string => (typeof saga === "string" ? saga : saga.name);
 
-/** Starts a child saga and returns its output. The call fails unless the child completes. */
+export interface ChildOptions {
+  owner?: string;
+  /** Delivered with the start, also if the run exists. */
+  signal?: { name: string; payload?: unknown };
+  /** How often a child that ends compensated runs again, under the same ID. Default: 0. */
+  restarts?: number;
+  /** Once no restarts are left, the call fails (the default), or returns null, or parks this run. */
+  onFailure?: "compensate" | "continue" | "escalate";
+  /** For a child that is still running when this run ends. Default: cancelIfCompensated. */
+  onParentEnd?: "cancelIfCompensated" | "cancel" | "abandon";
+  /** With false, the call returns null once the child has started. */
+  wait?: boolean;
+  /** Short for `wait: false` and `onParentEnd: "abandon"`. */
+  detached?: boolean;
+}
+
+/** The options with which a call that succeeds has the child's output. */
+type AwaitedChildOptions = ChildOptions & { onFailure?: "compensate" | "escalate"; wait?: true; detached?: false };
+
+/** Starts a child saga and returns its output. By default, the call fails unless the child completes. */
 export function toSaga<Input = object, Output = unknown>(
   saga: SagaReference<Input, Output>,
   id: string,
   input: NoInfer<Input>,
-  { owner, signal }: { owner?: string; signal?: { name: string; payload?: unknown } } = {},
-): Call<Output> {
+  options?: AwaitedChildOptions,
+): Call<Output>;
+export function toSaga<Input = object, Output = unknown>(
+  saga: SagaReference<Input, Output>,
+  id: string,
+  input: NoInfer<Input>,
+  options: ChildOptions,
+): Call<Output | null>;
+export function toSaga(saga: SagaReference, id: string, input: unknown, { signal, detached, ...options }: ChildOptions = {}): Call {
   checkIntegers("the input", input);
-  const data = { input, owner, signal: signal && { name: signal.name, payload: payloadOf(signal.payload) } };
-  return new Call({ kind: "saga", saga: nameOfSaga(saga), id }, data);
+  if (detached && (options.wait || (options.onParentEnd ?? "abandon") !== "abandon"))
+    throw new Error('`detached` means `wait: false` and `onParentEnd: "abandon"`, so it cannot have other values for them');
+  const { wait, ...rest } = detached ? { ...options, wait: false, onParentEnd: "abandon" } : options;
+  const data = { ...rest, input, signal: signal && { name: signal.name, payload: payloadOf(signal.payload) } };
+  const mayLackOutput = wait === false || options.onFailure === "continue";
+  return new Call({ kind: "saga", saga: nameOfSaga(saga), id, wait }, data, (output: unknown) => (mayLackOutput ? (output ?? null) : output));
 }
 
 /** Sends a signal to another run. */

@@ -1,190 +1,4 @@
 // Sagas
-//
-// The function runs from its start in every request. A step returns a promise, which is resolved with the stored
-// outcome if there is one. The first step without an outcome is the response, and its promise stays pending forever,
-// so no `catch` or `finally` can observe the suspension.
-
-export interface StepOptions {
-  /** Shown to operators. */
-  name?: string;
-  attempts?: number;
-  /** For all attempts, in milliseconds. */
-  timeout?: number;
-  attemptTimeout?: number;
-}
-
-export interface CallOptions extends StepOptions {
-  /** Made if a later step fails. It must succeed even if the call never arrived. */
-  compensate?: Call;
-}
-
-export interface AllOptions extends StepOptions {
-  /** One element for each call; null for a call that needs no compensation. */
-  compensate?: readonly (Call | null)[];
-  maxConcurrency?: number;
-}
-
-export interface Fault {
-  kind: string;
-  code: string;
-  message: string;
-  /** Of a rejected HTTP call. */
-  status?: number;
-  body?: string;
-  /** Only if the body is not UTF-8. `body` then has U+FFFD for each byte that is not ASCII. */
-  bodyBase64?: base64;
-}
-
-export class Continuation {
-  readonly continued: unknown;
-  constructor(input: unknown) {
-    this.continued = input;
-  }
-}
-
-type ResultsOf<Calls extends readonly Call[]> = { -readonly [Index in keyof Calls]: Calls[Index] extends Call<infer Result> ? Result : never };
-
-interface Outcome {
-  value: never;
-  fault?: Fault;
-}
-
-interface ResumeCall {
-  op: "resume";
-  tenant: string;
-  saga: string;
-  version: number;
-  run: string;
-  iteration: number;
-  owner?: string;
-  startedAt: instant;
-  input: unknown;
-  history: { at: instant; outcomes: Outcome[] }[];
-}
-
-interface PendingStep {
-  source: string;
-  calls: readonly Call[];
-  /** What a replay must repeat besides the calls. */
-  identity: Json;
-  options: Json;
-  resolve: (outcomes: Outcome[]) => void;
-}
-
-interface Replay {
-  now: instant;
-  pending: PendingStep[];
-}
-
-function fullCall(call: Call): Json {
-  if (!(call instanceof Call)) throw new Error("expected a call, such as the result of to(), http() or query()");
-  return { ...call.target, ...call.data };
-}
-
-function deadlineOf(time: number | Date | instant | NextTime): Json {
-  if (typeof time === "number" && Number.isFinite(time)) return { afterMs: Math.ceil(time) };
-  if (typeof time === "string" || time instanceof Date) return { at: time };
-  if (typeof time === "object" && time?.rule) return { ...time };
-  throw new Error(`expected a finite number of milliseconds, a time or nextTime(), not ${inspect(time)}`);
-}
-
-/** Undefined for no limit. */
-const limitOf = (milliseconds: number | null | undefined): number | undefined =>
-  milliseconds === undefined || milliseconds === null || milliseconds === Infinity ? undefined : Math.ceil(milliseconds);
-
-/** One run of a saga. Await each step before you request the next. */
-export class Run<Input> {
-  readonly id: string;
-  readonly tenant: string;
-  /** How often the run has continued with a new input. */
-  readonly iteration: number;
-  readonly owner: string | undefined;
-  readonly #replay: Replay;
-
-  constructor(call: ResumeCall, replay: Replay) {
-    this.id = call.run;
-    this.tenant = call.tenant;
-    this.iteration = call.iteration;
-    this.owner = call.owner;
-    this.#replay = replay;
-  }
-
-  /** When the previous step ended. Use it instead of Date.now(). */
-  now(): Date {
-    return new Date(this.#replay.now);
-  }
-
-  /** Makes a call. If it fails, the function does not continue and the earlier steps are compensated. */
-  call<Result>(call: Call<Result>, { compensate, ...options }: CallOptions = {}): Promise<Result> {
-    const outcomes = this.#calls(callerOf(this.call), [call], { ...options, compensate: compensate && [compensate] });
-    return outcomes.then(([outcome]) => call.resultOf(outcome!.value));
-  }
-
-  /** Makes a call, and returns its result or its fault. */
-  try<Result>(call: Call<Result>, { compensate, ...options }: CallOptions = {}): Promise<[Result, null] | [null, Fault]> {
-    const outcomes = this.#calls(callerOf(this.try), [call], { ...options, compensate: compensate && [compensate] }, true);
-    return outcomes.then(([outcome]) => (outcome!.fault ? [null, outcome!.fault] : [call.resultOf(outcome!.value), null]));
-  }
-
-  /** Makes calls concurrently, as one step. */
-  async all<const Calls extends readonly Call[]>(calls: Calls, options: AllOptions = {}): Promise<ResultsOf<Calls>> {
-    const outcomes = calls.length === 0 ? [] : await this.#calls(callerOf(this.all), [...calls], options);
-    return outcomes.map((outcome, index) => calls[index]!.resultOf(outcome.value)) as ResultsOf<Calls>;
-  }
-
-  /** Creates a URL. A POST to it sends the signal, once. */
-  callback(signal: string): Promise<string> {
-    return this.#value(callerOf(this.callback), { callback: signal });
-  }
-
-  /** Waits for the first of the signals. Returns null after the timeout, which is a duration or a time. Null or Infinity is none. */
-  wait<const Name extends string>(signals: Name | readonly Name[]): Promise<Signal<Name>>;
-  wait<const Name extends string>(signals: Name | readonly Name[], timeout: number | Date | NextTime | null | undefined): Promise<Signal<Name> | null>;
-  wait(signals: string | readonly string[], timeout?: number | Date | NextTime | null): Promise<Signal | null> {
-    const until = timeout === undefined || timeout === null || timeout === Infinity ? undefined : deadlineOf(timeout);
-    const received = this.#value<Omit<Signal, "json"> | null>(callerOf(this.wait), { signals: [signals].flat(), until });
-    return received.then((signal) => signal && { ...signal, json: jsonIn(signal.payload) });
-  }
-
-  sleep(milliseconds: number): Promise<void> {
-    return this.#value(callerOf(this.sleep), { until: deadlineOf(milliseconds) });
-  }
-
-  sleepUntil(time: Date | instant | NextTime): Promise<void> {
-    return this.#value(callerOf(this.sleepUntil), { until: deadlineOf(time) });
-  }
-
-  /** After this step, the run is not compensated: a failure parks it. */
-  pointOfNoReturn(): Promise<void> {
-    return this.#value(callerOf(this.pointOfNoReturn), { pointOfNoReturn: true });
-  }
-
-  /** Return the result to drop the history, including the compensations, and run the function again. */
-  continueWith(input: Input): Continuation {
-    expectEnding("continued", this.continueWith);
-    return new Continuation(input);
-  }
-
-  #calls(source: string, calls: readonly Call[], options: { [Key in keyof AllOptions]?: AllOptions[Key] | undefined }, returnsFaults?: true): Promise<Outcome[]> {
-    const { compensate, timeout, attemptTimeout, ...rest } = options;
-    const details = {
-      ...rest,
-      calls: calls.map(fullCall),
-      compensations: compensate?.map((call) => (call ? fullCall(call) : null)),
-      timeoutMs: limitOf(timeout),
-      attemptTimeoutMs: limitOf(attemptTimeout),
-    };
-    return this.#step(source, calls, { returnsFaults }, details);
-  }
-
-  #value<Result>(source: string, identity: Json): Promise<Result> {
-    return this.#step(source, [], copyOf(identity), {}).then(([outcome]) => outcome!.value);
-  }
-
-  #step(source: string, calls: readonly Call[], identity: Json, options: Json): Promise<Outcome[]> {
-    return new Promise((resolve) => this.#replay.pending.push({ source, calls, identity, options, resolve }));
-  }
-}
 
 type PathsTo<Wanted, Value, Path extends string> =
   | (NonNullable<Value> extends Wanted ? Path : never)
@@ -226,6 +40,12 @@ export interface SagaRules<InputName, Result> {
   deadline?: number;
   /** The signals that a run's owner may send. */
   ownerSignals?: readonly string[];
+  /** A run's owner may read and follow its published status and its outcome. */
+  ownerCanRead?: boolean;
+  /** Any user with the scope saga:signal may start a run, and becomes its owner. */
+  usersCanStart?: boolean;
+  /** A run that has ended starts again for a start with a signal, and for the signals that it has not read. */
+  repeatable?: boolean;
   starts?: { [Name in keyof Events]?: Start<Events[Name], NoInfer<InputOf<InputName, "write">>> };
   /** On the first deployment, also start runs for earlier events. */
   replayHistory?: boolean;
@@ -267,21 +87,61 @@ function misuseOf([step, second]: PendingStep[], ended: boolean, lastSource: str
   const awaitedCall = scopes.getStore()?.awaitedCall;
   if (awaitedCall) return `after ${lastSource}: the call ${awaitedCall} was awaited or returned, but not made; pass it to run.call()`;
   if (step && second)
-    return `${second.source}: a step was requested before the step at ${step.source} had ended; await each step, and use run.all() instead of Promise.all()`;
+    return `${second.source}: a step was requested before the step at ${step.source} had ended; await each step, and use run.all() instead of Promise.all(), and run.race() instead of Promise.race()`;
   if (step && ended) return `${step.source}: the function ended without awaiting this step`;
   if (!step && !ended)
-    return `after ${lastSource}: the function awaits something that is not a step; use run.sleep() for timers and http() for requests`;
+    return `after ${lastSource}: the function awaits something that is not a step; use run.sleep() for timers, http() for requests, and run.step() for other code`;
   return undefined;
 }
 
-async function runSaga(definition: SagaDefinition, call: ResumeCall): Promise<Json> {
-  const replay: Replay = { now: call.startedAt, pending: [] };
+/** The compensations of the step after the history. A function stays one until the node sends the step's outcomes. */
+function compensationsOf({ calls, compensations }: PendingStep, { outcomes }: ReplayCall): AnyCompensation[] | undefined {
+  return compensations?.map((compensation, index) => {
+    if (typeof compensation !== "function" || !outcomes) return compensation;
+    const outcome = outcomes[index];
+    const built: unknown = outcome && synchronous("a compensation's function", compensation(calls[index]!.resultOf(outcome.value) as never));
+    if (built === null || built === undefined || built instanceof Call) return built;
+    throw new Error(`a compensation's function must return a call or null, not ${inspect(built)}`);
+  });
+}
+
+function describeStep(step: PendingStep, call: ReplayCall): Json {
+  const compensations = compensationsOf(step, call)?.map((compensation) =>
+    typeof compensation === "function" ? { kind: "fromResult" } : compensation && fullCall(compensation),
+  );
+  return { step: { source: step.source, ...step.identity, ...step.options, compensations } };
+}
+
+const describeUpdate = (update: RunUpdate): Json => ({
+  ...update,
+  attributes: Object.fromEntries(update.attributes),
+  participants: Object.fromEntries(update.participants),
+});
+
+/** Runs the function to its end, or to the step after the history, for which `atNextStep` gives the result. */
+async function runSaga(definition: SagaDefinition, call: ReplayCall, atNextStep = describeStep): Promise<Json> {
+  const scope = scopes.getStore()!;
+  const replay: Replay = { call, pending: [], position: 0, now: call.startedAt, lastRequest: "", hasEnded: false };
+  scope.replay = replay;
+  try {
+    const result = await replayHistory(definition, replay, atNextStep);
+    if (replay.update) result["update"] = describeUpdate(replay.update);
+    return result;
+  } finally {
+    // A timer that the function has started, such as a logger's, gets the real time.
+    scope.replay = undefined;
+    replay.hasEnded = true;
+  }
+}
+
+async function replayHistory(definition: SagaDefinition, replay: Replay, atNextStep: typeof describeStep): Promise<Json> {
+  const { call } = replay;
   const replayed: Json[] = [];
   let end: Json | undefined;
   let lastSource = definition.source;
   void (async () => {
     try {
-      end = endOfRun(await definition.run(new Run(call, replay), call.input as never));
+      end = endOfRun(await definition.run(new Run(replay), call.input as never));
     } catch (error) {
       end = error instanceof Rejection ? endOfRun(error) : { failed: describeError(error) };
     }
@@ -293,14 +153,16 @@ async function runSaga(definition: SagaDefinition, call: ResumeCall): Promise<Js
     const step = replay.pending.pop();
     if (!step) return { replayed, source: lastSource.replace(":", " after line "), ...end };
     const record = call.history[replayed.length];
-    if (!record) return { replayed, step: { source: step.source, ...step.identity, ...step.options } };
+    if (!record) return { replayed, ...atNextStep(step, call) };
     // The node compares these with the stored steps.
     replayed.push({ source: step.source, ...step.identity, calls: step.calls.map(({ target }) => target) });
-    // Only `run.try` stores a fault, so the function has been edited since.
+    // Only a step that returns faults stores one, so the function has been edited since.
     const fault = step.identity["returnsFaults"] ? undefined : record.outcomes.find((outcome) => outcome.fault)?.fault;
     if (fault) return { replayed, source: step.source, rejected: { code: fault.code, message: fault.message } };
     lastSource = step.source;
     replay.now = record.at;
+    replay.position += 1;
+    replay.draws = undefined;
     step.resolve(record.outcomes);
   }
 }

@@ -9,7 +9,11 @@ interface Scope {
   /** The target of a call that was awaited without `run.call`. */
   awaitedCall?: string;
   escapedError?: string;
+  /** Of a code step, which outlasts the call that starts it. */
+  onEscapedError?: (description: string) => void;
   hasResponded?: boolean;
+  /** Only while a saga's function runs. */
+  replay?: Replay | undefined;
 }
 
 const scopes = new AsyncLocalStorage<Scope>();
@@ -37,6 +41,7 @@ function catchEscapedErrors(): void {
       const scope = scopes.getStore();
       if (scope && !scope.hasResponded) {
         scope.escapedError ??= `${describeError(error)} (in a promise or callback that nothing awaits)`;
+        scope.onEscapedError?.(scope.escapedError);
       } else if (scope) {
         console.error(`An error occurred after its call had ended: ${describeError(error)}`);
       } else if (process.listenerCount(event) === 1) {

@@ -2,10 +2,18 @@
 
 export type Definition = AggregateDefinition | SagaDefinition | ViewDefinition | ScheduleDefinition;
 
-/** The node reads at most 4 MiB of a response. */
-const resultSizeMax = 3 * 1024 * 1024;
-/** Far more than the node sends. */
-const requestSizeMax = 64 * 1024 * 1024;
+export interface HandlerOptions {
+  /** The node waits with further code steps while this many are running. Default: 1,000. */
+  maxConcurrentSteps?: number;
+}
+
+/** The node reads at most 64 MiB of a response. */
+const resultSizeMax = 32 * 1024 * 1024;
+/** Once a response has this size, results that are not small are postponed, and the node repeats their calls. */
+const responseSizeTarget = 16 * 1024 * 1024;
+const smallResultLengthMax = 32 * 1024;
+/** More than the node sends: a history of 16 MiB in which JSON escapes every byte. */
+const requestSizeMax = 128 * 1024 * 1024;
 
 function declarationsOf(definitions: readonly Definition[]): Json & { digest: string } {
   const ofKind = (kind: Definition["kind"]): Json[] =>
@@ -25,10 +33,23 @@ export function manifestOf(definitions: readonly Definition[]): string {
 
 const titleOf = (kind: string, name: string, version?: number): string => `${kind} ${name}${version ? ` at version ${version}` : ""}`;
 
-type NodeCall = { id: int64 } & (AggregateCall | ResumeCall | ProjectCall);
+type NodeCall = { id: int64 } & (AggregateCall | ProjectCall | (ReplayCall & { op: "resume" }) | ExecuteCall | PollCall);
+
+function responseTo(calls: readonly NodeCall[], results: readonly string[]): string {
+  let size = 0;
+  const fitting = results.map((result, index) => {
+    const { id, op } = calls[index]!;
+    if (result.length <= smallResultLengthMax || op === "decide" || op === "evolve") return result;
+    if (size >= responseSizeTarget) return toJson({ id, postponed: true });
+    size += Buffer.byteLength(result);
+    return result;
+  });
+  return `{"answers":[${fitting.join(",")}]}`;
+}
 
 /** Turns the body of a request from the node into the body of the response. Use it to add the handler to your own server. */
-export function createHandler(definitions: readonly Definition[]): (request: string) => Promise<string> {
+export function createHandler(definitions: readonly Definition[], { maxConcurrentSteps = 1000 }: HandlerOptions = {}): (request: string) => Promise<string> {
+  const executions = new Executions(maxConcurrentSteps);
   const { digest } = declarationsOf(definitions);
   let reportedDigest = digest;
   const byTitle = new Map<string, Definition>();
@@ -39,14 +60,16 @@ export function createHandler(definitions: readonly Definition[]): (request: str
   }
 
   function run(call: NodeCall): Json | Promise<Json> {
+    if (call.op === "poll") return executions.poll(call);
     const title =
-      call.op === "resume" ? titleOf("saga", call.saga, call.version)
+      call.op === "resume" || call.op === "execute" ? titleOf("saga", call.saga, call.version)
       : call.op === "project" ? titleOf("view", call.view)
       : titleOf("aggregate", call.type);
     const definition = byTitle.get(title);
     if (call.op === "resume" && definition?.kind === "saga") return runSaga(definition, call);
+    if (call.op === "execute" && definition?.kind === "saga") return executions.execute(definition, call);
     if (call.op === "project" && definition?.kind === "view") return runView(definition, call);
-    if (call.op === "resume" || call.op === "project") throw new Mismatch(`the handler has no ${title}`);
+    if (call.op === "resume" || call.op === "execute" || call.op === "project") throw new Mismatch(`the handler has no ${title}`);
     if (definition?.kind === "aggregate") return runAggregate(definition, call);
     throw new Error(`the handler has no ${title}`);
   }
@@ -77,7 +100,7 @@ export function createHandler(definitions: readonly Definition[]): (request: str
           "Run the handler with --write-manifest FILE, and restart the node.",
       );
     }
-    return `{"answers":[${(await Promise.all(calls.map(respond))).join(",")}]}`;
+    return responseTo(calls, await Promise.all(calls.map(respond)));
   };
 }
 
@@ -94,8 +117,12 @@ function listenOnSocket(server: Server, path: string): Server {
  * Serves the definitions on a port, by default 7100 on 127.0.0.1, or on a Unix socket. If the program was started with
  * `--write-manifest FILE`, it writes the manifest and exits instead.
  */
-export function serve(definitions: readonly Definition[], address: { port?: number; host?: string } | { path: string } = {}): Server {
-  const handle = createHandler(definitions);
+export function serve(
+  definitions: readonly Definition[],
+  address: { port?: number; host?: string } | { path: string } = {},
+  options: HandlerOptions = {},
+): Server {
+  const handle = createHandler(definitions, options);
   const option = process.argv.indexOf("--write-manifest");
   if (option >= 0) {
     const file = process.argv[option + 1];

@@ -2,7 +2,7 @@ import { AsyncLocalStorage } from "node:async_hooks";
 import { createHash } from "node:crypto";
 import { existsSync, lstatSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createServer, type Server } from "node:http";
-import { findSourceMap, SourceMap } from "node:module";
+import { createRequire, findSourceMap, SourceMap, syncBuiltinESMExports } from "node:module";
 import { connect } from "node:net";
 import { fileURLToPath } from "node:url";
 import { inspect, TextDecoder } from "node:util";
@@ -47,7 +47,7 @@ export class Rejection<Code extends string = string> {
   }
 }
 
-/** Return or throw the result: from `decide` to reject the command, or from a saga to compensate the run. */
+/** Return or throw the result: from `decide` to reject the command, from a saga to compensate the run, or from a code step. */
 export function reject<const Code extends string>(code: Code, message?: string, options: RejectionOptions = {}): Rejection<Code> {
   if (typeof code !== "string" || code === "") throw new Error("the code of a rejection must be a string that is not empty");
   expectEnding("rejected", reject);
@@ -133,7 +133,9 @@ function toJson(value: unknown, depth = 0): string {
 
 /** For JSON without a contract, in which the node would round an integer that needs more than 64 bits. */
 function checkIntegers(title: string, value: unknown): void {
-  for (const [token] of toJson(value).matchAll(stringOrNumber))
+  const json = toJson(value);
+  if (!/\d{19}/.test(json)) return;
+  for (const [token] of json.matchAll(stringOrNumber))
     if (/^-?\d{19,}$/.test(token) && (BigInt(token) < -(2n ** 63n) || BigInt(token) >= 2n ** 64n))
       throw new Error(`${title} has the integer ${token}, which needs more than 64 bits; convert it to a string`);
 }

@@ -12,7 +12,7 @@
 #include "base/text/utf8.hpp"
 #include "base/trace_context.hpp"
 #include "runtime/refusal.hpp"
-#include "tools/server/remote/wide_integers.hpp"
+#include "tools/server/remote/json/wide_integers.hpp"
 
 namespace bv::remote {
 namespace {
@@ -147,6 +147,8 @@ result<remote_outcome> read_json_answer(const batch::asked& what, const json_nod
   if (const auto* const mismatch = schema::find_member(answer, "mismatch"); is_text(mismatch))
     return failure(error{error_kind::unavailable, "handler_mismatch", "the handler does not match the node's manifest",
                          cut(mismatch->text), runtime::passing_retry_after_ms});
+  if (const auto* const postponed = schema::find_member(answer, "postponed"); postponed && postponed->truth)
+    return failure(error_kind::unavailable, std::string(postponed_result), "the handler's response was full");
   if (!what.wide && has_wide_integer(answer))
     return failure(error_kind::internal, std::string(needs_wide_id), "the handler may have rounded an integer");
   BV_TRY(what.read(answer));

@@ -1,8 +1,10 @@
 #pragma once
 
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -22,12 +24,23 @@ inline constexpr std::size_t message_to_client_size_bytes_max = 1024;
 /// Error code: the answer has a wide integer but the call had none. The call must be repeated with `wide`.
 inline constexpr std::string_view needs_wide_id = "handler_needs_wide_id";
 
+/// Error code: the handler had no room for this result in its response. The call must be repeated.
+inline constexpr std::string_view postponed_result = "handler_postponed_result";
+
+/// What replaces a json_call that has not reached its final result.
+struct follow_up {
+  std::string object = {};  ///< empty: the result is final
+  std::chrono::milliseconds pause{};
+};
+
 /// A call of a saga or a read model, whose sender writes and reads the JSON.
 struct json_call {
   std::string name;    ///< for the log: "saga default/saga/rental-r1"
   std::string object;  ///< without `id`
   /// Receives the result for this call, unless that is a `mismatch`.
   std::function<result<void>(const schema::json_node&)> read;
+  /// If `read` succeeds and has filled it, the link sends that object next, and `read` receives its result too.
+  std::shared_ptr<follow_up> next = {};
 };
 
 /// The error for the text of `failed` in the result of a json_call.
@@ -50,7 +63,7 @@ class batch {
                    std::size_t event_count, bool wide = false);
 
   /// Its outcome is empty. A response that is invalid as a whole is `handler_unavailable` for it, and so is retried.
-  /// Errors of its outcome also: `handler_mismatch`.
+  /// Errors of its outcome also: `handler_mismatch`, postponed_result.
   void add(const json_call& question, bool wide = false);
 
   [[nodiscard]] std::size_t size_bytes() const { return calls_.size(); }

@@ -8,7 +8,7 @@
 #include "protocols/edge/json_text.hpp"
 #include "runtime/entities/remote_type.hpp"
 #include "tools/server/remote/contract_file.hpp"
-#include "tools/server/remote/json_value.hpp"
+#include "tools/server/remote/json/json_value.hpp"
 
 namespace bv::remote {
 namespace {

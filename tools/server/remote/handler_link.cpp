@@ -66,11 +66,14 @@ handler_link::~handler_link() {
   }
   stop_requested_.notify_all();
   for (auto* const each : {&batched_, &isolated_}) each->changed.notify_all();
-  if (health_checks_.joinable()) health_checks_.join();
+  delayed_changed_.notify_all();
+  for (auto* const thread : {&health_checks_, &delay_timer_})
+    if (thread->joinable()) thread->join();
   for (auto* const each : {&batched_, &isolated_})
     for (auto& thread : each->threads) thread.join();
   for (const auto* const each : {&batched_, &isolated_})
     for (const auto& left : each->waiting) left.what.done(failure(handler_away("the node is stopping")));
+  for (const auto& left : delayed_) left.second.what.done(failure(handler_away("the node is stopping")));
 }
 
 void handler_link::send(call what) {
@@ -101,6 +104,32 @@ void handler_link::submit(waiting_call next) {
   while (!stopping_ && into.threads.size() < how_.connections) into.threads.emplace_back([this, &into] { work(into); });
   lock.unlock();
   into.changed.notify_one();
+}
+
+void handler_link::submit_after(std::chrono::milliseconds pause, waiting_call next) {
+  next.since = clock::now() + pause;
+  if (pause.count() == 0) return submit(std::move(next));
+  const std::lock_guard lock(guard_);
+  if (!stopping_ && !delay_timer_.joinable()) delay_timer_ = std::thread([this] { submit_delayed_calls(); });
+  const auto due = next.since;
+  const auto added = delayed_.emplace(due, std::move(next));
+  if (added == delayed_.begin()) delayed_changed_.notify_one();
+}
+
+void handler_link::submit_delayed_calls() {
+  std::unique_lock lock(guard_);
+  while (!stopping_) {
+    if (delayed_.empty()) {
+      delayed_changed_.wait(lock);
+    } else if (const auto due = delayed_.begin()->first; clock::now() < due) {
+      delayed_changed_.wait_until(lock, due);
+    } else {
+      auto first = delayed_.extract(delayed_.begin());
+      lock.unlock();
+      submit(std::move(first.mapped()));
+      lock.lock();
+    }
+  }
 }
 
 void handler_link::work(lane& from) {
@@ -277,7 +306,7 @@ void handler_link::on_away(std::vector<waiting_call> sent, const std::string& ca
 result<std::string> handler_link::exchange(http_client::connection& line, bool line_is_old, std::string request) {
   const http_client::request post{.method = "POST", .target = to_.target, .json = std::move(request)};
   auto answer = line.ask(post);
-  // Servers close connections that have rested. A handler keeps nothing, so it may be asked twice.
+  // Servers close connections that have rested. Every call may be sent twice.
   if (!answer && answer.error().code == "no_answer" && line_is_old) answer = line.ask(post);
   if (!answer) return failure(answer.error());
   if (answer->status != 200)
@@ -288,8 +317,16 @@ result<std::string> handler_link::exchange(http_client::connection& line, bool l
 void handler_link::go_on(waiting_call one, result<runtime::remote_outcome> said) {
   if (!said && said.error().code == needs_wide_id && !one.wide) {
     one.wide = true;
-    one.since = clock::now();
-    return submit(std::move(one));
+    return submit_after({}, std::move(one));
+  }
+  // It keeps its `since`, so it fails with `handler_busy` if the handler postpones it for too long.
+  if (!said && said.error().code == postponed_result) return submit(std::move(one));
+  auto* const other = std::get_if<json_call>(&one.what.question);
+  if (said && other && other->next && !other->next->object.empty()) {
+    auto next = std::exchange(*other->next, {});
+    other->object = std::move(next.object);
+    one.size_bytes = size_of(*other);
+    return submit_after(next.pause, std::move(one));
   }
   auto* const history = std::get_if<evolution>(&one.what.question);
   if (!said || !history || one.events_sent == history->events.size()) return one.what.done(std::move(said));

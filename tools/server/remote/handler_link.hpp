@@ -4,6 +4,7 @@
 #include <condition_variable>
 #include <cstddef>
 #include <deque>
+#include <map>
 #include <memory>
 #include <mutex>
 #include <optional>
@@ -41,7 +42,8 @@ class handler_link {
   /// No call is added to a batch of this size, and no event to a call.
   static constexpr std::size_t batch_size_bytes_max = std::size_t{256} << 10;
   static constexpr std::size_t events_per_call_max = 1000;
-  static constexpr std::size_t answer_size_bytes_max = std::size_t{4} << 20;
+  /// Has room for a step with the largest configurable payload, in which JSON escapes every byte.
+  static constexpr std::size_t answer_size_bytes_max = std::size_t{64} << 20;
   static constexpr std::size_t waiting_max = 16'384, waiting_size_bytes_max = std::size_t{64} << 20;
   /// A handler that was away and takes this long over the next request still is: nobody else waits for it.
   static constexpr std::chrono::milliseconds doubt_after{100};
@@ -89,6 +91,8 @@ class handler_link {
   };
 
   void submit(waiting_call next);
+  void submit_after(std::chrono::milliseconds pause, waiting_call next);
+  void submit_delayed_calls();
   void work(lane& from);
   /// Nothing if none waits. Fails the calls that have waited too long.
   std::optional<waiting_call> take(lane& from);
@@ -112,6 +116,10 @@ class handler_link {
   hanging_calls hanging_;
   clock::time_point hung_at_;                  ///< when a request last timed out while the handler was up
   clock::time_point answered_at_, failed_at_;  ///< of the latest requests
+  /// Follow-ups by the end of their pause: at most one for each code step that is running.
+  std::multimap<clock::time_point, waiting_call> delayed_;
+  std::condition_variable delayed_changed_;
+  std::thread delay_timer_;  ///< from the first follow-up on
   std::thread health_checks_;
   std::condition_variable stop_requested_;
   bool healthy_ = true;

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "tools/server/remote/catalog.hpp"
-#include "tools/server/remote/json_value.hpp"
+#include "tools/server/remote/json/json_value.hpp"
 
 namespace bv::remote {
 

@@ -12,6 +12,7 @@
 #include "base/text/split.hpp"
 #include "protocols/edge/json_text.hpp"
 #include "tools/server/remote/remote_workflow.hpp"
+#include "tools/server/remote/workflow_response.hpp"
 
 namespace bv::remote {
 namespace {
@@ -181,8 +182,8 @@ std::vector<sagas::reaction> read_starts(const json_value& starts, const remote_
 
 remote_saga make_remote_saga(const json_value& declaration, const handler_context& context) {
   constexpr std::int64_t version_max = 1'000'000;
-  declaration.allow_only(
-      {"name", "version", "dormant", "deadlineMs", "input", "ownerSignals", "starts", "replayHistory"});
+  declaration.allow_only({"name", "version", "dormant", "deadlineMs", "input", "ownerSignals", "starts",
+                          "replayHistory", "ownerCanRead", "usersCanStart", "repeatable"});
   remote_function function{context, definition_name(declaration["name"], "_-"), 1, &context.types->no_fields};
   if (const auto version = declaration["version"])
     function.version = static_cast<std::uint32_t>(version.integer(1, version_max));
@@ -195,6 +196,9 @@ remote_saga make_remote_saga(const json_value& declaration, const handler_contex
   saga.dormant = declaration["dormant"].flag();
   saga.deadline = duration_of(declaration["deadlineMs"]);
   for (const auto& signal : declaration["ownerSignals"].elements()) saga.owner_signals.push_back(signal_name(signal));
+  saga.owner_can_read = declaration["ownerCanRead"].flag();
+  saga.users_can_start = declaration["usersCanStart"].flag();
+  saga.repeatable = declaration["repeatable"].flag();
   saga.input_to_json = [types = context.types, input = function.input](bytes_view stored) {
     return checked_input(*input, stored);
   };

@@ -6,7 +6,7 @@
 #include "sagas/engine/definition.hpp"
 #include "sagas/engine/reaction.hpp"
 #include "tools/server/remote/catalog.hpp"
-#include "tools/server/remote/json_value.hpp"
+#include "tools/server/remote/json/json_value.hpp"
 
 namespace bv::remote {
 

@@ -5,7 +5,7 @@
 
 #include "sagas/engine/domain.hpp"
 #include "tools/server/remote/catalog.hpp"
-#include "tools/server/remote/json_value.hpp"
+#include "tools/server/remote/json/json_value.hpp"
 
 namespace bv::remote {
 

@@ -1,9 +1,11 @@
 // covers: tools/server/remote/catalog.cpp
-// covers: tools/server/remote/json_value.cpp
+// covers: tools/server/remote/json/json_value.cpp
 // covers: tools/server/remote/remote_saga.cpp
 // covers: tools/server/remote/remote_view.cpp
 // covers: tools/server/remote/remote_workflow.cpp
+// covers: tools/server/remote/run_history.cpp
 // covers: tools/server/remote/view_query.cpp
+// covers: tools/server/remote/workflow_response.cpp
 #include "tools/server/remote/manifest.hpp"
 
 #include <doctest/doctest.h>

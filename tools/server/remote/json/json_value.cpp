@@ -1,4 +1,4 @@
-#include "tools/server/remote/json_value.hpp"
+#include "tools/server/remote/json/json_value.hpp"
 
 #include <fmt/format.h>
 
@@ -9,7 +9,7 @@
 
 #include "base/schema/json/json.hpp"
 #include "base/schema/nearest.hpp"
-#include "tools/server/remote/wide_integers.hpp"
+#include "tools/server/remote/json/wide_integers.hpp"
 
 namespace bv::remote {
 namespace {

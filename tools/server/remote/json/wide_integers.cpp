@@ -1,4 +1,4 @@
-#include "tools/server/remote/wide_integers.hpp"
+#include "tools/server/remote/json/wide_integers.hpp"
 
 #include <algorithm>
 #include <cmath>

@@ -66,10 +66,21 @@ call to_saga(std::string name, std::string id, const Json& input) {
   return detail::start_with_json(std::move(name), std::move(id), input);
 }
 
+/// What a workflow does when a child has failed, and what happens to a child that outlives its parent's iteration.
+using sagas::child_failure;
+using sagas::parent_end;
+
 struct start_options {
   std::optional<std::string> owner = {};  ///< default: the user behind the event, or the parent's owner
   std::string signal = {};                ///< delivered with the start, even if the run exists already
   std::string payload = {};
+
+  // Only for the children of a workflow.
+  std::uint16_t restarts = 0;  ///< a child that fails runs again under its ID, this often at most
+  child_failure on_failure = child_failure::compensate;
+  parent_end on_parent_end = parent_end::cancel_if_compensated;
+  bool wait = true;       ///< false: the call succeeds once the child has started
+  bool detached = false;  ///< the same as `wait = false` with `parent_end::abandon`
 };
 
 template <class Input>
@@ -77,6 +88,8 @@ call to_saga(std::string name, std::string id, const Input& input, start_options
   auto start = bv::to_saga(std::move(name), std::move(id), input);
   start.owner = std::move(options.owner);
   if (!options.signal.empty()) start.signal = {std::move(options.signal), std::move(options.payload)};
+  start.child = {options.restarts, options.on_failure, options.detached ? parent_end::abandon : options.on_parent_end,
+                 options.wait && !options.detached};
   return start;
 }
 

@@ -9,6 +9,7 @@
 #pragma once
 
 #include <bitvelocity/workflow.hpp>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -19,7 +20,8 @@
 
 namespace bv {
 
-/// It has no retries, timeouts of calls, deadline or contracts of other languages. Callback URLs are "callback:SIGNAL".
+/// It has no retries, restarts of children, timeouts of calls, deadline or contracts of other languages.
+/// Callback URLs are "callback:SIGNAL".
 class memory_workflow {
  public:
   template <class Input>
@@ -54,9 +56,9 @@ class memory_workflow {
   /// The call is rejected.
   memory_workflow& fail(std::string code, std::string message = {});
 
-  /// Ends a wait with this signal, after `delay`.
+  /// Ends a wait or a race with this signal, after `delay`.
   memory_workflow& signal(std::string name, std::string payload = {}, duration delay = {});
-  /// Ends a wait or a sleep at its time.
+  /// Ends a wait, a race or a sleep at its time.
   memory_workflow& time_out();
 
   /// "running", "completed", "compensated" or "parked".
@@ -66,6 +68,12 @@ class memory_workflow {
   [[nodiscard]] const json_text& output() const { return output_; }
   /// The calls that compensate the steps so far, in the order in which they would be made.
   [[nodiscard]] std::vector<call> compensations() const { return {compensations_.rbegin(), compensations_.rend()}; }
+  /// The status that the function has published last; empty if there is none.
+  [[nodiscard]] json_text published() const { return json_text(state_.published.value_or("")); }
+  /// Empty if the function has not set it.
+  [[nodiscard]] std::string attribute(std::string_view name) const;
+  /// The function's response to the last signal, if it has given one.
+  [[nodiscard]] const std::optional<result<json_text>>& signal_response() const { return signal_response_; }
   [[nodiscard]] timestamp now() const { return now_; }
   [[nodiscard]] std::uint64_t iteration() const { return state_.iteration; }
 
@@ -83,7 +91,11 @@ class memory_workflow {
   void resume();
   bool follow(sagas::workflow_decision decision);
   void end(sagas::run::status status, error cause);
+  void end_wait(sagas::run::outcome ending);
+  void add_compensations();
+  void apply(const sagas::run::update& update);
   void record_step();
+  [[nodiscard]] std::unique_ptr<sagas::workflow_session> open_session() const;
 
   saga_definition definition_;
   std::string id_;
@@ -95,6 +107,8 @@ class memory_workflow {
   bool past_point_of_no_return_ = false;
   error fault_;
   json_text output_;
+  std::uint64_t signals_ = 0;
+  std::optional<result<json_text>> signal_response_;
 };
 
 }  // namespace bv

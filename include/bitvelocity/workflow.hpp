@@ -98,6 +98,10 @@ struct step_options {
   duration timeout = {};                   ///< for all attempts together; default: none
   duration attempt_timeout = {};           ///< default: the service's timeout, or 5 s
   std::string name = {};                   ///< shown to operators
+  /// Instead of `compensate`: builds the compensation from the call's result, and only if the call has succeeded. If
+  /// the result is unknown when the run compensates, the call is first repeated under its idempotency key.
+  std::function<std::optional<call>(const call_result&)> compensate_with = {};
+  std::vector<std::string> compensation_accepts = {};  ///< error codes with which a compensation counts as done
 };
 
 /// The same for concurrent calls.
@@ -108,10 +112,26 @@ struct all_options {
   duration attempt_timeout = {};
   std::uint16_t max_concurrency = 16;
   std::string name = {};
+  std::function<std::optional<call>(const call_result&, std::size_t index)> compensate_with = {};
+  std::vector<std::string> compensation_accepts = {};
 };
 
 struct saga_signal {
   std::string name, payload;
+};
+
+struct race_options {
+  std::vector<std::string> signals = {};  ///< the first of these also ends the race
+  std::optional<duration> timeout = {};   ///< and so does this time
+  all_options calls = {};
+};
+
+/// How a race has ended. If no member has a value, its time has run out.
+struct race_result {
+  std::optional<std::size_t> winner = {};  ///< the index of the first call that succeeded
+  std::optional<call_result> result = {};  ///< of that call
+  std::optional<saga_signal> signal = {};
+  std::optional<error> fault = {};  ///< all calls have failed; this is the first one's error
 };
 
 namespace detail {
@@ -179,6 +199,10 @@ class workflow_run {
   std::vector<result<call_result>> try_all(std::vector<bv::call> requests, all_options options = {},
                                            location line = location::current());
 
+  /// Makes calls concurrently, until one succeeds, a signal arrives or the time runs out. The other calls may still
+  /// take effect, and are compensated if the run is.
+  race_result race(std::vector<bv::call> requests, race_options options = {}, location line = location::current());
+
   /// Waits for the first of these signals.
   saga_signal wait(std::vector<std::string> signals, location line = location::current());
   /// The same with a limit. Returns nothing if no signal has arrived by then.
@@ -194,6 +218,27 @@ class workflow_run {
 
   /// From here on the run cannot be cancelled and has no deadline, and a failed call parks it.
   void point_of_no_return(location line = location::current());
+
+  // The next operations are not steps. They take effect with the next step or the end, and need no new version.
+
+  /// Sets the status that the run's owner and participants can read and follow.
+  void publish(const json_text& status);
+  /// Runs can be listed by their attributes. An empty value removes one.
+  void set_attribute(std::string name, std::string value);
+  /// Lets a user besides the owner read the status and send these signals.
+  void admit(std::string user, std::vector<std::string> signals = {});
+
+  /// Identifies the sender of the last signal, for a response after further signals. Empty if it does not wait for one.
+  [[nodiscard]] std::string last_request() const;
+  /// Gives the sender of the last signal, or of `request`, a result or a rejection. The run goes on.
+  void respond(const json_text& result, std::optional<std::string> request = {});
+  void reject_signal(std::string code, std::string message, std::optional<std::string> request = {});
+
+  /// False for a run that had passed this place before the function had a patch with this name.
+  bool patched(const std::string& name);
+  /// A UUID, and a number from 0 up to 1. A replay gets the same values. They are not secret.
+  std::string uuid();
+  double random();
 
   /// Ends the function and calls it again with this input. The history and the compensations are dropped.
   template <class Input>
@@ -233,6 +278,12 @@ class workflow_builder {
 
   /// The signals that a run's owner may send. Operators and other sagas may send any.
   workflow_builder& owner_signals(std::vector<std::string> signals);
+  /// A run's owner may read its published status and its outcome.
+  workflow_builder& owner_can_read();
+  /// Any user with the scope `saga:signal` may start a run, and becomes its owner.
+  workflow_builder& users_can_start();
+  /// An ended run starts again for a start with a signal, and for the signals that it has not read.
+  workflow_builder& repeatable();
   /// A run that has not reached the point of no return by then is compensated. By default there is no deadline.
   workflow_builder& deadline(duration after_start);
   /// Starts no runs with this version, so that it can first be deployed to all nodes.

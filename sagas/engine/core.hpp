@@ -14,6 +14,8 @@ namespace bv::sagas {
 inline constexpr std::size_t signals_max = 100;
 /// A user's signal is rejected if this many are pending, which leaves room for operators, sagas and callbacks.
 inline constexpr std::size_t signals_for_users_max = 80;
+/// A full queue is an overload, until its run has read no signal for this long.
+inline constexpr duration full_queue_patience = std::chrono::minutes{10};
 inline constexpr std::size_t early_signals_per_user_max = 10;
 inline constexpr duration early_signal_lifetime = std::chrono::hours{24};
 /// Callback URLs of earlier iterations that stay valid.
@@ -21,6 +23,15 @@ inline constexpr std::size_t callbacks_kept_max = 100;
 inline constexpr std::size_t followers_max = 16;
 /// Set in the branch number of a follower or member that belongs to a compensation.
 inline constexpr std::uint16_t undo_place = 0x8000;
+/// Set in the branch number of the cancellation that precedes a child's own compensation.
+inline constexpr std::uint16_t cancel_branch = 0x4000;
+/// Set in the branch number of a call that is made again, because its compensation needs its result.
+inline constexpr std::uint16_t repeat_branch = 0x2000;
+/// The index of a branch's call in its step.
+constexpr std::uint16_t call_index(std::uint16_t branch_number) { return branch_number & (repeat_branch - 1U); }
+
+/// The error of a call whose request or response exceeds a limit. It parks the run, since the call has not failed.
+inline constexpr std::string_view payload_too_large_code = "saga_payload_too_large";
 
 /// The rules of a saga: what a command makes happen. Evolves `now` by it; an error leaves `now` unchanged. Pure.
 /// If the command is a `start` that starts a step list, `decoded_input` is set to the input.
@@ -43,10 +54,19 @@ bool is_over(run::status status);
 
 /// Whether a workflow can go on only after its function has been run.
 bool needs_function(const run::state& now);
-/// Whether a workflow's current step is a sleep or waits for signals.
+/// Whether a workflow's current step is a sleep or waits for signals. It can be a race, which also makes calls.
 bool is_waiting(const run::state& now);
 /// A workflow's clock after its first `ended_steps` steps.
 timestamp workflow_time(const run::state& now, std::size_t ended_steps);
+
+/// Empty for most steps.
+const run::step_repairs& repairs_of(const run::step& step);
+/// How often the step has restarted the child of that call.
+std::uint16_t restarts_of(const run::step& step, std::uint16_t call);
+/// The result that an operator has supplied for that call, or null.
+const run::outcome* supplied_outcome(const run::step& step, std::uint16_t call);
+/// The placeholder for a call that has no result yet.
+run::outcome unknown_outcome();
 
 /// Whether `known` need not be told of the saga's end once `joining` has joined: it was told, or it has moved on.
 bool is_superseded(const run::follower& known, const run::follower& joining);

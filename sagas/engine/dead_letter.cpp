@@ -156,7 +156,7 @@ definition dead_letter_definition(std::string_view source, std::vector<const sch
   made.decode_input = decode_letter;
   made.starts_parked = [contracts = std::move(contracts)](const void* input) {
     const auto& letter = *static_cast<const dead_letter*>(input);
-    run::parked parked{to_fault(letter.fault, event_name(letter.event, contracts)), {}, {}};
+    run::parked parked{to_fault(letter.fault, event_name(letter.event, contracts)), {}, {}, {}, {}};
     if (letter.call_number) parked.refused = {0};  // a redrive may use a new command id
     return parked;
   };

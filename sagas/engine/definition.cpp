@@ -64,7 +64,7 @@ const definition* definitions::find_by_run_id(std::string_view id) const {
 
 bool same_entity(const call& one, const call& other) {
   const bool commands = one.to == call::target::entity && other.to == call::target::entity;
-  return (commands || (awaits_saga(one) && awaits_saga(other))) && one.name == other.name && one.id == other.id;
+  return (commands || (targets_saga(one) && targets_saga(other))) && one.name == other.name && one.id == other.id;
 }
 
 namespace {
@@ -88,8 +88,11 @@ result<void> evaluate(const step_function& function, const void* input, const st
   made.clear();
   return runtime::run_user_code(name, [&]() -> result<void> {
     function(input, so_far, made);
-    for (const auto& one : made)
+    for (const auto& one : made) {
       if (one && one->fault && one->fault->kind == error_kind::internal) return failure(*one->fault);
+      if (one && one->child != supervision{})
+        return failure(error_kind::internal, "saga_step_invalid", "only a workflow can supervise or detach a child");
+    }
     return {};
   });
 }
@@ -176,7 +179,8 @@ result<std::vector<branch>> branches_of(const definition& about, const void* inp
     for (std::size_t i = 0; i < asked.size() && i < forward.size(); ++i) {
       const auto at = static_cast<std::uint16_t>(number + i);
       const bool had_no_effect = std::ranges::find(progress.refused, at) != progress.refused.end();
-      if (!asked[i] || (undoing && had_no_effect)) continue;
+      const bool is_settled = progress.repairs && std::ranges::count(progress.repairs->settled, at) > 0;
+      if (!asked[i] || (undoing && (had_no_effect || is_settled))) continue;
       auto& added = found.emplace_back();
       added.number = at;
       added.tolerated = &act.tolerated;

@@ -91,6 +91,10 @@ class saga_builder {
   saga_builder& from_feature_level(std::uint32_t level) { return made_.feature_level = level, *this; }
   /// The signals that a run's owner may send. Operators and other sagas may send any.
   saga_builder& owner_signals(std::vector<std::string> names) { return made_.owner_signals = std::move(names), *this; }
+  /// A run's owner may read its status and its outcome.
+  saga_builder& owner_can_read() { return made_.owner_can_read = true, *this; }
+  /// Any user with the scope `saga:signal` may start a run, and becomes its owner.
+  saga_builder& users_can_start() { return made_.users_can_start = true, *this; }
   /// Starts no sagas with this version, so that it can first be deployed to all nodes.
   saga_builder& dormant() { return made_.dormant = true, *this; }
   /// Lets quick steps run ahead of the journal, see progress::checkpoints.

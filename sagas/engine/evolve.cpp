@@ -1,16 +1,18 @@
 // How events change a saga. Kept apart from the decisions because it must go on reading every journal ever written.
 
 #include <algorithm>
-#include <tuple>
+#include <utility>
 
 #include "base/mutation.hpp"
 #include "base/sha256.hpp"
 #include "sagas/engine/core.hpp"
+#include "sagas/engine/workflow/workflow.hpp"
 
 namespace bv::sagas {
 namespace {
 
 void begin_step(run::state& now, const run::next& next) {
+  now.heartbeats.clear();
   now.step_timeout_at = next.timeout_at;
   now.point_of_no_return_passed = now.point_of_no_return_passed || next.point_of_no_return;
   now.awaited_signal = next.awaited_signal;
@@ -18,6 +20,33 @@ void begin_step(run::state& now, const run::next& next) {
   now.waits_until = {};
   now.awaited_calls.clear();
   now.replans = false;
+}
+
+run::step_repairs& edit_repairs(run::step& step) { return step.repairs ? *step.repairs : step.repairs.emplace(); }
+
+/// The stored outcomes of the awaited calls are placeholders, which must not count as results once the wait is over.
+void reopen_awaited_calls(run::state& now) {
+  for (const auto number : now.awaited_calls) now.history[now.current].outcomes[number] = unknown_outcome();
+  now.awaited_calls.clear();
+}
+
+void forget_member(run::state& now, std::uint16_t step, std::uint16_t call) {
+  std::erase_if(now.members, [&](const auto& member) { return member.step == step && member.branch == call; });
+  reopen_awaited_calls(now);
+}
+
+/// At the end of an iteration that was not compensated.
+void list_children_to_cancel(run::state& now) {
+  for (std::size_t step = 0; step < now.history.size(); ++step) {
+    const auto& [plan, outcomes] = now.history[step];
+    for (std::size_t i = 0; i < plan.calls.size(); ++i) {
+      const auto& child = plan.calls[i];
+      if (child.on_parent_end != run::parent_end::cancel) continue;
+      const bool has_ended = now.steps[step].status == run::step_status::done &&
+                             (outcomes[i].rejected || (!outcomes[i].fault && !child.only_starts));
+      if (!has_ended) now.children_to_cancel.push_back(saga_id(child.name, child.id));
+    }
+  }
 }
 
 void end(run::state& now, run::status how, timestamp at) {
@@ -38,6 +67,10 @@ void apply(run::state& now, const run::started& fact) {
   now.is_workflow = fact.steps.empty();
   now.iteration_started_at = fact.at;
   now.owner = fact.owner;
+  now.parent = fact.parent;
+  now.owner_can_read = fact.owner_can_read;
+  now.repeatable = fact.repeatable;
+  now.may_repeat = fact.repeatable && now.signals.empty();
   if (fact.owner_signals) now.owner_signals = *fact.owner_signals;
   now.early_signals.clear();
   now.has_only_early_signals = false;
@@ -45,6 +78,21 @@ void apply(run::state& now, const run::started& fact) {
   now.steps.reserve(fact.steps.size());
   for (const auto& name : fact.steps) now.steps.emplace_back().name = name;
   begin_step(now, fact.next);
+}
+
+void apply(run::state& now, const run::restarted& fact) {
+  run::state next;
+  next.iteration = now.iteration + 1;
+  next.restarts = now.restarts + 1;
+  next.progress = now.progress;
+  next.first_input_hash = sha256(fact.start.input);
+  next.signals = std::move(now.signals);
+  next.followers = std::move(now.followers);
+  next.attributes = std::move(now.attributes);
+  next.responses = std::move(now.responses);
+  next.children_to_cancel = std::move(now.children_to_cancel);
+  now = std::move(next);
+  apply(now, fact.start);
 }
 
 void apply(run::state& now, const run::step_done& fact) {
@@ -74,6 +122,9 @@ void apply(run::state& now, const run::compensation_began& fact) {
   now.status = run::status::compensating;
   now.cause = fact.cause;
   now.fault = fact.fault;
+  if (!now.awaited_calls.empty() &&
+      std::ranges::any_of(now.history[now.current].plan.compensations, &run::stored_call::needs_result))
+    reopen_awaited_calls(now);
   now.current = fact.from;
   begin_step(now, {});
   for (auto& step : now.steps) {  // from here on they count the undo's
@@ -94,11 +145,13 @@ void apply(run::state& now, const run::step_undone& fact) {
   step.status = run::step_status::undone;
   step.finished_at = fact.at;
   step.retry_at = {};
+  now.heartbeats.clear();
   if (fact.step > 0) now.current = fact.step - 1u;
 }
 
 void apply(run::state& now, const run::completed& fact) {
   now.fault.reset();
+  list_children_to_cancel(now);
   end(now, run::status::completed, fact.at);
 }
 
@@ -116,6 +169,19 @@ void apply(run::state& now, const run::parked& fact) {
   auto& step = now.steps[now.current];
   step.fault = fact.fault;
   step.renewed.insert(step.renewed.end(), fact.refused.begin(), fact.refused.end());
+  if (fact.failed.empty() && fact.done.empty()) return;
+  auto& repairs = edit_repairs(step);
+  repairs.failed = fact.failed;
+  repairs.settled.insert(repairs.settled.end(), fact.done.begin(), fact.done.end());
+}
+
+void apply(run::state& now, const run::repaired& fact) {
+  if (fact.calls.empty()) return;
+  auto& repairs = edit_repairs(now.steps[fact.step]);
+  if (!fact.outcome) return void(repairs.settled.insert(repairs.settled.end(), fact.calls.begin(), fact.calls.end()));
+  std::erase_if(repairs.supplied, [&](const auto& earlier) { return earlier.call == fact.calls.front(); });
+  repairs.supplied.push_back({fact.calls.front(), *fact.outcome});
+  forget_member(now, fact.step, fact.calls.front());
 }
 
 void apply(run::state& now, const run::redriven& fact) {
@@ -125,10 +191,16 @@ void apply(run::state& now, const run::redriven& fact) {
   auto& step = now.steps[now.current];
   step.failed_attempts = 0;
   step.retry_at = {};
-  now.replans = now.is_workflow && now.status == run::status::running && !now.history[now.current].plan.calls.empty();
+  if (step.repairs) step.repairs->failed.clear();
+  const bool may_replan = now.status == run::status::running || fact.replans_compensation;
+  now.replans = now.is_workflow && may_replan && !now.history[now.current].plan.calls.empty();
 }
 
-void apply(run::state& now, const run::discarded& fact) { end(now, run::status::discarded, fact.at); }
+void apply(run::state& now, const run::discarded& fact) {
+  list_children_to_cancel(now);
+  end(now, run::status::discarded, fact.at);
+}
+
 void apply(run::state& now, const run::signalled& fact) { now.signals.push_back(fact.signal); }
 void apply(run::state& now, const run::joined& fact) {
   std::erase_if(now.followers, [&](const auto& known) { return is_superseded(known, fact.follower); });
@@ -171,9 +243,10 @@ void apply(run::state& now, const run::step_ended& fact) {
   now.history_size_bytes += stored_size_bytes(fact.outcomes);
   now.members.clear();
   if (!now.awaited_signals.empty() && !mutated("awaited-signal-stays-pending")) {
-    const auto used = std::ranges::find_if(now.signals, [&outcome = fact.outcomes.front()](const auto& signal) {
-      return signal.name == outcome.name && signal.payload == outcome.body;
+    const auto used = std::ranges::find_if(now.signals, [&outcome = fact.outcomes.back()](const auto& signal) {
+      return signal.name == outcome.name && signal.payload == outcome.body && signal.request == outcome.request;
     });
+    if (used != now.signals.end()) now.may_repeat = now.repeatable;
     if (used != now.signals.end()) now.signals.erase(used);
   }
   now.current = fact.step + 1U;
@@ -194,6 +267,9 @@ void drop_old_callbacks(std::vector<run::callback>& callbacks) {
 
 void apply(run::state& now, const run::continued& fact) {
   if (now.iteration == 0) now.first_input_hash = sha256(now.input);
+  if (now.repeatable && !std::exchange(now.has_continued, true)) now.start_input = std::move(now.input);
+  list_children_to_cancel(now);
+  now.patches.clear();
   ++now.iteration;
   now.iteration_started_at = fact.at;
   now.input = fact.input;
@@ -223,7 +299,7 @@ bool replaces_callbacks(const run::state& now, const std::string& signal) {
   for (auto step = now.current; step > 0; --step) {
     const auto& [plan, outcomes] = now.history[step - 1];
     if (plan.callback == signal) return false;
-    if (std::ranges::find(plan.signals, signal) != plan.signals.end()) return outcomes.front().name != signal;
+    if (std::ranges::find(plan.signals, signal) != plan.signals.end()) return outcomes.back().name != signal;
   }
   return true;
 }
@@ -258,38 +334,48 @@ void apply(run::state& now, const run::signalled_early& fact) {
   now.has_only_early_signals = true;
 }
 
-/// Whether the sagas that the current step waits for decide it: all have ended, or a child has failed.
-bool awaited_sagas_decide(const run::state& now) {
-  const auto& plan = now.history[now.current].plan;
-  std::size_t ended = 0;
-  for (const auto& member : now.members) {
-    if (member.step != now.current || !std::ranges::binary_search(now.awaited_calls, member.branch)) continue;
-    const bool failed =
-        plan.calls[member.branch].kind == run::call_kind::saga && member.status != run::status::completed;
-    if (failed && !plan.returns_faults) return true;
-    ++ended;
-  }
-  return ended == now.awaited_calls.size();
+void apply(run::state& now, const run::child_restarted& fact) {
+  auto& step = now.steps[fact.step];
+  step.fault = fact.fault;
+  step.retry_at = std::max(step.retry_at, fact.retry_at);
+  step.renewed.push_back(fact.call);
+  edit_repairs(step).restarted.push_back(fact.call);
+  forget_member(now, fact.step, fact.call);
 }
 
-void append_number(std::string& text, std::uint64_t number, char suffix) {
-  if (number < 10)
-    text.push_back(static_cast<char>('0' + number));
-  else
-    text += std::to_string(number);
-  text.push_back(suffix);
+void apply(run::state& now, const run::children_informed& fact) {
+  std::erase_if(now.children_to_cancel, [&](const auto& id) { return std::ranges::count(fact.ids, id) > 0; });
 }
 
-/// 0 means never.
-timestamp earlier_of(timestamp first, timestamp second) {
-  return first == timestamp{} || second == timestamp{} ? std::max(first, second) : std::min(first, second);
+void apply(run::state& now, const run::compensation_planned& fact) {
+  auto& plan = now.history[fact.step].plan;
+  plan.compensations = fact.compensations;
+  plan.accepted_codes = fact.accepted_codes;
+  now.replans = false;
 }
 
-/// Covers the pointers and the padding of a struct, and of one of its list elements.
-constexpr std::size_t struct_overhead_bytes = 128, element_overhead_bytes = 16;
+void apply(run::state& now, const run::published& fact) { now.published = fact.status; }
+void apply(run::state& now, const run::attributes_changed& fact) { now.attributes = fact.attributes; }
+void apply(run::state& now, const run::patched& fact) { now.patches.push_back(fact.patch); }
 
-std::size_t fault_size_bytes(const std::optional<run::fault>& fault) {
-  return fault ? struct_overhead_bytes + fault->code.size() + fault->message.size() + fault->step.size() : 0;
+void apply(run::state& now, const run::participant_added& fact) {
+  std::erase_if(now.participants, [&](const auto& known) { return known.user == fact.participant.user; });
+  now.participants.push_back(fact.participant);
+}
+
+/// Keeps twice what one update can add, so that a sender finds its response even if the next update follows at once.
+void apply(run::state& now, const run::responded& fact) {
+  auto& kept = now.responses;
+  kept.push_back(fact.response);
+  std::size_t size_bytes = 0;
+  for (const auto& response : kept) size_bytes += response.result.size();
+  for (; kept.size() > 2 * responses_max || size_bytes > 2 * responses_size_bytes_max; kept.erase(kept.begin()))
+    size_bytes -= kept.front().result.size();
+}
+
+void apply(run::state& now, const run::heartbeat_recorded& fact) {
+  std::erase_if(now.heartbeats, [&](const auto& earlier) { return earlier.call == fact.heartbeat.call; });
+  now.heartbeats.push_back(fact.heartbeat);
 }
 
 }  // namespace
@@ -297,89 +383,10 @@ std::size_t fault_size_bytes(const std::optional<run::fault>& fault) {
 void evolve(run::state& now, const run::event& happened) {
   std::visit([&](const auto& fact) { apply(now, fact); }, happened);
   // A stream of signals must not make the supervisor repeat the calls of a step.
-  const bool leaves_step = std::holds_alternative<run::signalled>(happened) ||
-                           std::holds_alternative<run::callback_used>(happened) ||
-                           std::holds_alternative<run::joined>(happened);
+  const bool leaves_step =
+      std::holds_alternative<run::signalled>(happened) || std::holds_alternative<run::callback_used>(happened) ||
+      std::holds_alternative<run::heartbeat_recorded>(happened) || std::holds_alternative<run::joined>(happened);
   if (now.is_workflow && !leaves_step) ++now.progress;
-}
-
-bool is_over(run::status status) {
-  return status == run::status::completed || status == run::status::compensated || status == run::status::cancelled ||
-         status == run::status::discarded;
-}
-
-bool is_active(const run::state& now) {
-  if (is_over(now.status))
-    return std::ranges::any_of(now.followers, [](const auto& follower) { return !follower.told; });
-  if (now.status == run::status::compensating) return true;
-  if (now.status != run::status::running) return false;
-  if (now.is_workflow)
-    return !is_waiting(now) && (now.replans || now.awaited_calls.empty() || awaited_sagas_decide(now));
-  // What waits for a signal needs no memory meanwhile: the signal, or the timer, brings it back.
-  return now.awaited_signal.empty() ||
-         std::ranges::find(now.signals, now.awaited_signal, &run::signal::name) != now.signals.end();
-}
-
-timestamp wake_at(const run::state& now) {
-  const bool stands = now.point_of_no_return_passed && !mutated("deadline-past-point-of-no-return");
-  if (now.status != run::status::running || (stands && !now.is_workflow)) return {};
-  const auto wait_end = mutated("sleep-without-timer") ? timestamp{} : now.waits_until;
-  return earlier_of(earlier_of(stands ? timestamp{} : now.deadline_at, now.step_timeout_at), wait_end);
-}
-
-bool needs_function(const run::state& now) {
-  return now.is_workflow && now.status == run::status::running && (now.current == now.steps.size() || now.replans);
-}
-
-bool is_waiting(const run::state& now) { return !now.awaited_signals.empty() || now.waits_until != timestamp{}; }
-
-timestamp workflow_time(const run::state& now, std::size_t ended_steps) {
-  return ended_steps == 0 ? now.iteration_started_at : now.steps[ended_steps - 1].finished_at;
-}
-
-bool is_superseded(const run::follower& known, const run::follower& joining) {
-  return known.told || (known.saga == joining.saga && (known.branch & undo_place) == 0 &&
-                        std::tie(known.iteration, known.step) < std::tie(joining.iteration, joining.step));
-}
-
-std::size_t stored_size_bytes(const run::plan& plan) {
-  auto size = 2 * struct_overhead_bytes + plan.signature.size() + plan.source.size() + plan.callback.size();
-  for (const auto& signal : plan.signals) size += element_overhead_bytes + signal.size();
-  for (const auto* list : {&plan.calls, &plan.compensations})
-    for (const auto& stored : *list) {
-      size += struct_overhead_bytes + stored.name.size() + stored.id.size() + stored.body.size();
-      size += fault_size_bytes(stored.fault) + (stored.owner ? stored.owner->size() : 0);
-      if (stored.signal) size += struct_overhead_bytes + stored.signal->name.size() + stored.signal->payload.size();
-    }
-  return size;
-}
-
-std::size_t stored_size_bytes(const run::outcome& outcome) {
-  auto size = struct_overhead_bytes + outcome.body.size() + outcome.name.size() + fault_size_bytes(outcome.fault);
-  for (const auto& event : outcome.events) size += element_overhead_bytes + event.size();
-  return size;
-}
-
-std::size_t stored_size_bytes(const std::vector<run::outcome>& outcomes) {
-  std::size_t size = 0;
-  for (const auto& outcome : outcomes) size += stored_size_bytes(outcome);
-  return size;
-}
-
-std::string call_id(std::string_view saga, const run::state& now, std::size_t step, std::uint16_t branch,
-                    bool compensation, std::string_view own_id) {
-  constexpr std::size_t usual_suffix_size = 16;
-  std::string id(own_id);
-  if (id.empty()) {
-    id.reserve(saga.size() + usual_suffix_size);
-    id.append(saga).push_back('#');
-    if (now.iteration > 0 && !mutated("call-id-without-iteration")) append_number(id, now.iteration, ':');
-    append_number(id, step, '.');
-    append_number(id, branch, compensation ? 'u' : 'a');
-  }
-  const auto renewals = step < now.steps.size() ? std::ranges::count(now.steps[step].renewed, branch) : 0;
-  if (renewals > 0) id += "." + std::to_string(renewals);
-  return id;
 }
 
 }  // namespace bv::sagas

@@ -9,6 +9,8 @@
 namespace bv::sagas {
 
 inline constexpr std::size_t configurable_payload_size_bytes_max = std::size_t{4} << 20;
+/// Ends the message of a run that a limit has parked.
+inline constexpr const char* raise_limit_hint = "; raise sagas.payload_size_bytes_max in the config, then redrive";
 
 /// The `[sagas]` section of a node's config. The limits apply when a value is stored, never when it is read.
 struct saga_settings {

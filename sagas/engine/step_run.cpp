@@ -14,6 +14,11 @@ namespace {
 
 bool had_no_effect(const error& fault) { return is_refusal(fault.kind) || runtime::is_script_fault(fault); }
 
+/// Such a call has not failed. Neither a retry nor a compensation would be right.
+bool parks_run(const error& fault) {
+  return fault.kind == error_kind::internal && (fault.code == payload_too_large_code || fault.code == "saga_diverged");
+}
+
 run::fault fault_of_call(const error& cause, const std::string& step_name) {
   return to_fault({cause.kind, cause.code, cause.message}, step_name);
 }
@@ -24,10 +29,15 @@ call_result result_of(const call& asked, const run::member& ended) {
   const std::string status(to_string(ended.status));
   call_result answer{{.body = ended.output.value_or(""), .name = status}};
   if (asked.to != call::target::saga || ended.status == run::status::completed) return answer;
+  if (asked.child.on_failure == child_failure::proceed) return {{.name = status, .rejected = true}};
   const auto why = ended.fault ? ended.fault->message : std::string();
   answer.fault = error{error_kind::conflict, ended.fault ? ended.fault->code : "saga_" + status,
                        "saga " + saga_id(asked.name, asked.id) + " ended " + status + (why.empty() ? "" : ": " + why)};
   return answer;
+}
+
+run::outcome lost_race(const std::string& step_name) {
+  return to_outcome({.fault = error{error_kind::timeout, "race_lost", "the race ended before this call"}}, step_name);
 }
 
 run::outcome to_outcome(call_result answer, const std::string& step_name) {
@@ -41,14 +51,15 @@ run::outcome to_outcome(call_result answer, const std::string& step_name) {
 step_run::step_run(std::vector<branch> branches, const step& options)
     : branches_(std::move(branches)),
       at_once_max_(std::max<std::size_t>(1, options.at_once_max)),
-      returns_faults_(options.returns_faults) {
+      returns_faults_(options.returns_faults),
+      is_race_(options.is_race) {
   entries_.reserve(branches_.size());
   for (auto& one : branches_) entries_.emplace_back(one);
 }
 
 branch* step_run::next() {
   // What has failed is taken back as a whole: no reason to begin more of it.
-  if ((failed() && !returns_faults_) || next_ == entries_.size() || under_way_ == at_once_max_) return nullptr;
+  if (won_ || (failed() && !returns_faults_) || next_ == entries_.size() || under_way_ == at_once_max_) return nullptr;
   if (next_ > 0 && entries_[next_ - 1].of.asked.blocks_later_calls && entries_[next_ - 1].at != stage::done)
     return nullptr;
   auto& chosen = entries_[next_++];
@@ -75,7 +86,9 @@ void step_run::answered(std::uint16_t branch_number, call_result answer) {
     answer = {{.body = answer.fault->code}};
   one.answer = std::move(answer);
   const auto& fault = one.answer.fault;
-  if (!fault || (returns_faults_ && had_no_effect(*fault))) {
+  const bool rejection_is_result = returns_faults_ || (branch_number & repeat_branch) != 0;
+  won_ = won_ || (is_race_ && !fault && wins_race(one.answer.outcome));
+  if (!fault || (rejection_is_result && had_no_effect(*fault))) {
     one.at = stage::done;
     ++done_;
     return;
@@ -85,7 +98,7 @@ void step_run::answered(std::uint16_t branch_number, call_result answer) {
   (one.at == stage::refused ? first_refusal_ : first_failure_) = true;
 }
 
-bool step_run::settled() const { return under_way_ == 0 && (failed() || done_ == entries_.size()); }
+bool step_run::settled() const { return won_ || (under_way_ == 0 && (failed() || done_ == entries_.size())); }
 
 std::vector<std::string> step_run::results() const {
   std::vector<std::string> found;
@@ -110,6 +123,10 @@ std::vector<run::outcome> step_run::outcomes(const std::string& step_name) const
   std::vector<run::outcome> found;
   found.reserve(entries_.size());
   for (const auto& one : entries_) {
+    if (won_ && one.at < stage::done) {
+      found.push_back(lost_race(step_name));
+      continue;
+    }
     const bool abandoned = one.at == stage::waiting && failed_entry != entries_.end();
     found.push_back(to_outcome(abandoned ? call_result{.fault = failed_entry->answer.fault} : one.answer, step_name));
   }
@@ -136,8 +153,15 @@ run::broken step_run::broken(std::uint16_t step, const std::string& step_name) c
   const auto telling = first_refusal_ ? stage::refused : stage::failed;
   for (const auto& one : entries_) {
     if (one.at == stage::refused) found.refused.push_back(one.of.number);
+    if (one.at == stage::refused || one.at == stage::failed) found.failed.push_back(call_index(one.of.number));
+    if (one.at == stage::done && call_index(one.of.number) == one.of.number) found.done.push_back(one.of.number);
+    if (one.at == stage::waiting) found.waiting.push_back(one.of.number);
     const auto& why = one.answer.fault;
     if (!why) continue;
+    if (!found.final && parks_run(*why)) {
+      found.final = true;
+      found.fault = fault_of_call(*why, step_name);
+    }
     found.retry_after_ms = std::max(found.retry_after_ms, static_cast<std::uint32_t>(std::max(why->retry_after_ms, 0)));
     if (one.at == telling && found.fault.code.empty()) found.fault = fault_of_call(*why, step_name);
   }

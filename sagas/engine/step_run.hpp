@@ -21,8 +21,14 @@ struct call_result {
   std::optional<error> fault = {};
 };
 
-/// The result of a call whose saga has ended. A child must have completed; for other calls, any end is a success.
+/// The result of a call whose saga has ended. A child must have completed, unless its parent proceeds without it;
+/// for other calls, any end is a success.
 call_result result_of(const call& asked, const run::member& ended);
+
+/// Whether a call of a race has won it.
+inline bool wins_race(const run::outcome& outcome) { return !outcome.fault && !outcome.rejected; }
+/// Of a call that was still open when its race ended.
+run::outcome lost_race(const std::string& step_name);
 
 /// The outcome with its fault, as a workflow stores it.
 run::outcome to_outcome(call_result answer, const std::string& step_name);
@@ -45,9 +51,9 @@ class step_run {
   void waits(std::uint16_t branch_number);
   void answered(std::uint16_t branch_number, call_result answer);
 
-  /// Nothing is under way, and the outcome is known: all done, or one failed.
+  /// Nothing is under way, and the outcome is known: all done, or one failed. Or a call has won the race.
   [[nodiscard]] bool settled() const;
-  [[nodiscard]] bool failed() const { return first_refusal_ || first_failure_; }
+  [[nodiscard]] bool failed() const { return !won_ && (first_refusal_ || first_failure_); }
 
   /// Answers by branch number; empty if all are. After success.
   [[nodiscard]] std::vector<std::string> results() const;
@@ -75,7 +81,8 @@ class step_run {
   std::vector<branch> branches_;
   std::vector<entry> entries_;
   std::size_t at_once_max_;
-  bool returns_faults_;
+  bool returns_faults_, is_race_;
+  bool won_ = false;
   std::size_t next_ = 0;
   std::size_t under_way_ = 0;
   std::size_t done_ = 0;

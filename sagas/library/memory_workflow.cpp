@@ -2,6 +2,7 @@
 #include <bitvelocity/memory_workflow.hpp>
 #include <stdexcept>
 
+#include "sagas/engine/step_run.hpp"
 #include "sagas/engine/workflow/replay.hpp"
 
 namespace bv {
@@ -27,21 +28,41 @@ void memory_workflow::start(saga_definition definition, const call& request, tim
   resume();
 }
 
+std::unique_ptr<sagas::workflow_session> memory_workflow::open_session() const {
+  return definition_.function->open(entity_key::trusted(entity_key::default_tenant, "saga", id_),
+                                    detail::value_or_throw(definition_.decode_input(state_.input)));
+}
+
 void memory_workflow::resume() {
-  const auto run = entity_key::trusted(entity_key::default_tenant, "saga", id_);
   for (int count = 0; count < unattended_decisions_max; ++count) {
-    const auto session =
-        definition_.function->open(run, detail::value_or_throw(definition_.decode_input(state_.input)));
     result<sagas::workflow_decision> decision;
-    session->resume(state_, [&](result<sagas::workflow_decision> made) { decision = std::move(made); });
+    open_session()->resume(state_, [&](result<sagas::workflow_decision> made) { decision = std::move(made); });
     if (!decision) return end(sagas::run::status::parked, decision.error());
     if (!follow(*std::move(decision))) return;
   }
   throw std::logic_error("the workflow loops without making a call or waiting");
 }
 
+void memory_workflow::apply(const sagas::run::update& update) {
+  if (update.status) state_.published = update.status;
+  state_.attributes.insert(state_.attributes.begin(), update.attributes.begin(), update.attributes.end());
+  for (const auto& name : update.patches)
+    state_.patches.push_back({name, static_cast<std::uint16_t>(state_.history.size())});
+  for (const auto& [request, value, fault] : update.responses) {
+    if (request != std::to_string(signals_)) continue;
+    signal_response_ =
+        fault ? failure(error_kind::conflict, fault->code, fault->message) : result<json_text>(json_text(value));
+  }
+}
+
+std::string memory_workflow::attribute(std::string_view name) const {
+  const auto newest = std::ranges::find(state_.attributes, name, &sagas::run::attribute::name);
+  return newest == state_.attributes.end() ? "" : newest->value;
+}
+
 /// Returns whether the function goes on at once.
 bool memory_workflow::follow(sagas::workflow_decision decision) {
+  std::visit([this](const auto& chosen) { apply(chosen.update); }, decision);
   if (const auto* returned = std::get_if<sagas::workflow_result>(&decision)) {
     output_ = json_text(returned->output);
     end(sagas::run::status::completed, {});
@@ -55,6 +76,7 @@ bool memory_workflow::follow(sagas::workflow_decision decision) {
     state_.input = std::move(continuation->input);
     state_.history.clear();
     state_.steps.clear();
+    state_.patches.clear();
     ++state_.iteration;
     state_.iteration_started_at = now_;
     compensations_.clear();
@@ -79,6 +101,7 @@ void memory_workflow::end(sagas::run::status status, error cause) {
 void memory_workflow::record_step() {
   sagas::run::plan plan{.signature = sagas::signature_of(step_), .source = step_.source};
   plan.calls.resize(step_.calls.size());
+  plan.signals = step_.signals;
   state_.history.push_back({std::move(plan), std::move(outcomes_)});
   state_.steps.push_back({.status = sagas::run::step_status::done, .finished_at = now_});
   outcomes_.clear();
@@ -106,20 +129,53 @@ memory_workflow& memory_workflow::finish_call(sagas::run::outcome outcome) {
   const auto target = next_call().to;
   if (const auto& invalid = next_call().fault; invalid && !outcome.fault)
     throw std::logic_error("the call at " + step_.source + " cannot succeed: " + describe(*invalid));
-  if (target == call::target::saga || target == call::target::saga_end) outcome.name = "completed";
+  const auto child = next_call().child;
+  if (target == call::target::saga || target == call::target::saga_end)
+    outcome.name = child.waits ? "completed" : "running";
+  const bool returns_faults = step_.returns_faults || step_.race;
+  if (outcome.fault && !returns_faults && child.on_failure == child_failure::proceed)
+    outcome = {.name = "compensated", .rejected = true};
   if (target == call::target::saga_cancel) outcome.name = "cancelled";
-  if (const auto index = outcomes_.size(); !outcome.fault && index < step_.compensations.size())
-    if (const auto& compensation = step_.compensations[index]) compensations_.push_back(*compensation);
+  outcome.rejected = outcome.rejected || outcome.fault;
   outcomes_.push_back(std::move(outcome));
+  if (step_.race && !outcomes_.back().fault) return end_wait({.version = outcomes_.size()}), *this;
   if (outcomes_.size() < step_.calls.size()) return *this;
-  for (const auto& ended : outcomes_)
-    if (ended.fault && !step_.returns_faults) {
-      end(sagas::run::status::compensated, {error_kind::conflict, ended.fault->code, ended.fault->message});
+  if (step_.race) return end_wait({.fault = outcomes_.front().fault}), *this;
+  add_compensations();
+  for (std::size_t i = 0; i < outcomes_.size() && !returns_faults; ++i)
+    if (const auto& fault = outcomes_[i].fault) {
+      const bool escalates = step_.calls[i].child.on_failure == child_failure::escalate;
+      end(escalates ? sagas::run::status::parked : sagas::run::status::compensated,
+          {error_kind::conflict, fault->code, fault->message});
       return *this;
     }
   record_step();
   resume();
   return *this;
+}
+
+/// The calls of a race that have no result yet lose it.
+void memory_workflow::end_wait(sagas::run::outcome ending) {
+  outcomes_.resize(step_.calls.size(), sagas::lost_race({}));
+  add_compensations();
+  outcomes_.push_back(std::move(ending));
+  record_step();
+  resume();
+}
+
+void memory_workflow::add_compensations() {
+  auto planned = step_.compensations;
+  if (std::ranges::any_of(planned,
+                          [](const auto& compensation) { return compensation && compensation->needs_result; })) {
+    auto before = state_;
+    before.replans = true;
+    result<sagas::workflow_decision> decision;
+    open_session()->plan_compensation(before, outcomes_, [&](auto made) { decision = std::move(made); });
+    planned = std::get<sagas::step_request>(detail::value_or_throw(std::move(decision))).compensations;
+  }
+  for (std::size_t i = 0; i < planned.size(); ++i)
+    if (auto& compensation = planned[i]; compensation && !outcomes_[i].rejected)
+      compensations_.push_back(*std::move(compensation));
 }
 
 memory_workflow& memory_workflow::accept() { return finish_call({}); }
@@ -152,18 +208,15 @@ memory_workflow& memory_workflow::signal(std::string name, std::string payload, 
   if (step_.until != timestamp{} && now_ + delay > std::max(now_, step_.until))
     throw std::logic_error("the wait at " + step_.source + " times out before the signal arrives");
   now_ = now_ + delay;
-  outcomes_ = {{.body = std::move(payload), .name = std::move(name)}};
-  record_step();
-  resume();
+  signal_response_.reset();
+  end_wait({.body = std::move(payload), .name = std::move(name), .request = std::to_string(++signals_)});
   return *this;
 }
 
 memory_workflow& memory_workflow::time_out() {
   if (step_.until == timestamp{}) throw std::logic_error("the workflow neither sleeps nor waits with a timeout");
   now_ = std::max(now_, step_.until);
-  outcomes_.resize(1);
-  record_step();
-  resume();
+  end_wait({});
   return *this;
 }
 

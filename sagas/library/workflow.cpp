@@ -6,7 +6,6 @@
 #include <stdexcept>
 
 #include "base/schema/json/json.hpp"
-#include "base/schema/json/json_tape.hpp"
 #include "base/schema/tombstone.hpp"
 #include "runtime/user_code.hpp"
 #include "sagas/engine/linking/link_domains.hpp"
@@ -35,19 +34,27 @@ sagas::step_request calling_step(std::vector<call> requests, Options& options, b
           .returns_faults = returns_faults,
           .retry = options.retry,
           .timeout = options.timeout,
-          .attempt_timeout = options.attempt_timeout};
+          .attempt_timeout = options.attempt_timeout,
+          .accepted_codes = std::move(options.compensation_accepts)};
 }
 
-sagas::step_request single_step(call request, step_options options, bool returns_faults) {
-  auto step = calling_step({std::move(request)}, options, returns_faults);
+/// A step with the function that builds its compensations, which may be null.
+struct requested_step : sagas::step_request {
+  decltype(all_options::compensate_with) compensate_with = {};
+};
+
+requested_step single_step(call request, step_options options, bool returns_faults) {
+  requested_step step{calling_step({std::move(request)}, options, returns_faults)};
   if (options.compensate) step.compensations.push_back(std::move(options.compensate));
+  if (auto& build = options.compensate_with)
+    step.compensate_with = [build = std::move(build)](const call_result& done, std::size_t) { return build(done); };
   return step;
 }
 
-sagas::step_request concurrent_step(std::vector<call> requests, all_options options, bool returns_faults) {
+requested_step concurrent_step(std::vector<call> requests, all_options options, bool returns_faults) {
   if (!options.compensate.empty() && options.compensate.size() != requests.size())
     throw std::invalid_argument("`compensate` needs one element for each call; use std::nullopt for none");
-  auto step = calling_step(std::move(requests), options, returns_faults);
+  requested_step step{calling_step(std::move(requests), options, returns_faults), std::move(options.compensate_with)};
   step.compensations = std::move(options.compensate);
   step.max_concurrency = options.max_concurrency;
   return step;
@@ -59,8 +66,8 @@ sagas::step_request concurrent_step(std::vector<call> requests, all_options opti
 class detail::workflow_execution {
  public:
   workflow_execution(const entity_key& run, const sagas::run::state& state, const workflow_function& function,
-                     shared_contracts contracts)
-      : run_(run), state_(state), function_(function), contracts_(std::move(contracts)) {}
+                     shared_contracts contracts, const std::vector<sagas::run::outcome>* compensated)
+      : run_(run), state_(state), function_(function), contracts_(std::move(contracts)), compensated_(compensated) {}
 
   result<sagas::workflow_decision> decide(const void* input) {
     const auto title = [this] { return "saga " + std::string(run_.id()); };
@@ -79,7 +86,7 @@ class detail::workflow_execution {
       return failure(std::move(thrown));
     }
     BV_TRY(replay_.finish(state_, file_and_line(function_.registered_at)));
-    return sagas::workflow_result{output->text()};
+    return sagas::workflow_result{output->text(), replay_.update()};
   }
 
   /// The outcomes of a stored step. Does not return if the step is new.
@@ -96,9 +103,10 @@ class detail::workflow_execution {
     return latest_->outcomes;
   }
 
-  std::vector<result<call_result>> try_calls(sagas::step_request step, const std::source_location& line) {
+  std::vector<result<call_result>> try_calls(requested_step& step, const std::source_location& line) {
     std::vector<result<call_result>> results;
     if (step.calls.empty()) return results;
+    if (step.compensate_with && !decision_ && replay_.position() >= state_.history.size()) add_compensations(step);
     const auto& outcomes = perform(step, line);
     results.reserve(step.calls.size());
     for (std::size_t i = 0; i < step.calls.size(); ++i) results.push_back(result_of(step.calls[i], outcomes.at(i)));
@@ -106,8 +114,8 @@ class detail::workflow_execution {
   }
 
   /// A stored outcome has a fault here only if the code used try_call when the step ran.
-  std::vector<call_result> calls(sagas::step_request step, const std::source_location& line) {
-    auto tried = try_calls(std::move(step), line);
+  std::vector<call_result> calls(requested_step step, const std::source_location& line) {
+    auto tried = try_calls(step, line);
     std::vector<call_result> results;
     results.reserve(tried.size());
     for (auto& outcome : tried) {
@@ -133,12 +141,25 @@ class detail::workflow_execution {
   [[nodiscard]] const entity_key& run() const { return run_; }
   [[nodiscard]] const sagas::run::state& state() const { return state_; }
   [[nodiscard]] timestamp now() const { return replay_.now(state_); }
+  [[nodiscard]] sagas::replay& replay() { return replay_; }
+  [[nodiscard]] const sagas::run::outcome& last_outcome() const { return latest_->outcomes.back(); }
   [[nodiscard]] const std::type_info& input_type() const { return *function_.input_type; }
 
  private:
   [[noreturn]] void leave(result<sagas::workflow_decision> decision) {
+    if (decision) std::visit([this](auto& chosen) { chosen.update = replay_.update(); }, *decision);
     if (!decision_) decision_ = std::move(decision);
     throw workflow_suspension{};
+  }
+
+  void add_compensations(requested_step& step) const {
+    if (!step.compensations.empty()) throw std::invalid_argument("a step has `compensate` or `compensate_with`");
+    for (std::size_t i = 0; i < step.calls.size(); ++i) {
+      auto& compensation = step.compensations.emplace_back(sagas::compensation_from_result());
+      if (compensated_ == nullptr || i >= compensated_->size()) continue;
+      const auto done = result_of(step.calls[i], (*compensated_)[i]);
+      compensation = done ? step.compensate_with(*done, i) : std::nullopt;
+    }
   }
 
   /// A step does not start with a compensation that cannot be made, or with a name that the node does not know.
@@ -175,7 +196,8 @@ class detail::workflow_execution {
   const entity_key& run_;
   const sagas::run::state& state_;
   const workflow_function& function_;
-  const shared_contracts contracts_;  ///< null in a memory_workflow, where calls by name stay JSON
+  const shared_contracts contracts_;                     ///< null in a memory_workflow, where calls by name stay JSON
+  const std::vector<sagas::run::outcome>* compensated_;  ///< see workflow_session::plan_compensation(); may be null
   sagas::replay replay_;
   const sagas::run::step_record* latest_ = nullptr;
   std::string latest_source_;
@@ -194,7 +216,11 @@ class function_session final : public sagas::workflow_session {
         contracts_(std::move(contracts)) {}
 
   void resume(const sagas::run::state& state, sagas::decision_handler done) override {
-    done(detail::workflow_execution(run_, state, *function_, contracts_).decide(input_.get()));
+    done(detail::workflow_execution(run_, state, *function_, contracts_, nullptr).decide(input_.get()));
+  }
+  void plan_compensation(const sagas::run::state& before, const std::vector<sagas::run::outcome>& outcomes,
+                         sagas::decision_handler done) override {
+    done(detail::workflow_execution(run_, before, *function_, contracts_, &outcomes).decide(input_.get()));
   }
 
  private:
@@ -225,44 +251,6 @@ class function_workflow final : public sagas::workflow, public sagas::linkable<s
 
 }  // namespace
 
-// --- call_result ---
-
-const std::vector<bytes>& call_result::encoded_events(std::string_view type) const {
-  if (target_ != call::target::entity || target_name_ != type)
-    throw std::runtime_error("the call was not a command to a '" + std::string(type) + "', so it has no such events");
-  if (outcome_.events_unavailable)
-    throw std::runtime_error("the command succeeded, but its events are too large or were stored by an older node");
-  return outcome_.events;
-}
-
-std::vector<named_event> call_result::named_events() const {
-  std::vector<named_event> named;
-  named.reserve(outcome_.events.size());
-  for (const auto& payload : encoded_events(target_name_)) {
-    // {"NAME":FIELDS}
-    const auto text = contracts_
-                          ? detail::message_to_json(
-                                detail::value_or_throw(contracts_->aggregate(target_name_))->event_root(), payload)
-                          : payload;
-    const auto colon = text.find(':');
-    named.push_back({text.substr(2, colon - 3), json_text(text.substr(colon + 1, text.size() - colon - 2))});
-  }
-  return named;
-}
-
-json_text call_result::json() const {
-  if (target_ == call::target::http) return response<http_response>().json();
-  if (target_ == call::target::entity || target_ == call::target::service)
-    throw std::runtime_error("the result of a command or of a service adapter is not JSON");
-  if (target_ == call::target::state && outcome_.version == 0) return {};
-  const schema::struct_type* type = nullptr;
-  if (contracts_ && target_ == call::target::query)
-    type = &detail::value_or_throw(contracts_->query(target_name_))->answer();
-  if (contracts_ && target_ == call::target::state)
-    type = &detail::value_or_throw(contracts_->aggregate(target_name_))->state();
-  return json_text(type != nullptr ? detail::message_to_json(*type, outcome_.body) : outcome_.body);
-}
-
 // --- workflow_run ---
 
 std::string workflow_run::id() const { return std::string(execution_.run().id()); }
@@ -275,7 +263,8 @@ call_result workflow_run::call(bv::call request, step_options options, location 
 }
 
 result<call_result> workflow_run::try_call(bv::call request, step_options options, location line) {
-  return std::move(execution_.try_calls(single_step(std::move(request), std::move(options), true), line).front());
+  auto step = single_step(std::move(request), std::move(options), true);
+  return std::move(execution_.try_calls(step, line).front());
 }
 
 std::optional<http_response> workflow_run::rejected_response() const { return execution_.rejected_response(); }
@@ -286,7 +275,22 @@ std::vector<call_result> workflow_run::all(std::vector<bv::call> requests, all_o
 
 std::vector<result<call_result>> workflow_run::try_all(std::vector<bv::call> requests, all_options options,
                                                        location line) {
-  return execution_.try_calls(concurrent_step(std::move(requests), std::move(options), true), line);
+  auto step = concurrent_step(std::move(requests), std::move(options), true);
+  return execution_.try_calls(step, line);
+}
+
+race_result workflow_run::race(std::vector<bv::call> requests, race_options options, location line) {
+  if (requests.empty()) throw std::invalid_argument("a race needs at least one call; use wait() for signals alone");
+  auto step = concurrent_step(std::move(requests), std::move(options.calls), true);
+  step.race = true;
+  step.signals = std::move(options.signals);
+  if (options.timeout)
+    step.until = std::max(now() + std::clamp(*options.timeout, duration::zero(), workflow_wait_max), timestamp{1});
+  auto results = execution_.try_calls(step, line);
+  const auto& end = execution_.last_outcome();
+  if (end.version > 0) return {.winner = end.version - 1, .result = *std::move(results.at(end.version - 1))};
+  if (end.fault) return {.fault = error{error_kind_from(end.fault->kind), end.fault->code, end.fault->message}};
+  return end.name.empty() ? race_result{} : race_result{.signal = saga_signal{end.name, end.body}};
 }
 
 saga_signal workflow_run::wait(std::vector<std::string> signals, location line) {
@@ -321,6 +325,34 @@ void workflow_run::point_of_no_return(location line) {
   execution_.perform(step, line);
 }
 
+void workflow_run::publish(const json_text& status) {
+  execution_.replay().publish(status.empty() ? "null" : status.text());
+}
+
+void workflow_run::set_attribute(std::string name, std::string value) {
+  execution_.replay().set_attribute(std::move(name), std::move(value));
+}
+
+void workflow_run::admit(std::string user, std::vector<std::string> signals) {
+  execution_.replay().admit({std::move(user), std::move(signals)});
+}
+
+std::string workflow_run::last_request() const { return execution_.replay().last_request(); }
+
+void workflow_run::respond(const json_text& result, std::optional<std::string> request) {
+  execution_.replay().respond({std::move(request).value_or(last_request()), result.text(), {}});
+}
+
+void workflow_run::reject_signal(std::string code, std::string message, std::optional<std::string> request) {
+  execution_.replay().respond({std::move(request).value_or(last_request()),
+                               {},
+                               sagas::run::fault{{}, std::move(code), std::move(message), {}}});
+}
+
+bool workflow_run::patched(const std::string& name) { return execution_.replay().patched(execution_.state(), name); }
+std::string workflow_run::uuid() { return execution_.replay().uuid(execution_.run(), execution_.state()); }
+double workflow_run::random() { return execution_.replay().random(execution_.run(), execution_.state()); }
+
 void workflow_run::continue_encoded(const std::type_info& type, bytes input, location line) {
   if (type != execution_.input_type())
     throw std::invalid_argument("continue_with at " + file_and_line(line) + " needs the workflow's own input type");
@@ -331,43 +363,11 @@ void workflow_run::reject(std::string code, std::string message, location line) 
   execution_.end(sagas::workflow_rejection{std::move(code), std::move(message)}, line);
 }
 
-// --- workflow_builder ---
-
-saga_definition detail::json_input_definition(std::string name, version number) {
-  saga_definition made;
-  made.name = std::move(name);
-  made.version = number.number;
-  made.input_from_json = made.input_to_json = [](std::string_view json) -> result<std::string> {
-    if (!json.empty()) BV_TRY(schema::json_tape::parse(json));
-    return std::string(json.empty() ? "{}" : json);
-  };
-  made.decode_input = [check = made.input_from_json](bytes_view input) -> result<sagas::saga_input> {
-    BV_ASSIGN(auto json, check(input));
-    return std::make_shared<const json_text>(std::move(json));
-  };
-  return made;
-}
-
 workflow_builder::workflow_builder(saga_definition definition, detail::workflow_function function)
     : definition_(std::move(definition)) {
   definition_.deadline = {};
   definition_.function = std::make_shared<const function_workflow>(
       std::make_shared<const detail::workflow_function>(std::move(function)), nullptr);
-}
-
-workflow_builder& workflow_builder::owner_signals(std::vector<std::string> signals) {
-  definition_.owner_signals = std::move(signals);
-  return *this;
-}
-
-workflow_builder& workflow_builder::deadline(duration after_start) {
-  definition_.deadline = after_start;
-  return *this;
-}
-
-workflow_builder& workflow_builder::dormant() {
-  definition_.dormant = true;
-  return *this;
 }
 
 }  // namespace bv

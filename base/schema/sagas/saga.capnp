@@ -246,8 +246,8 @@ struct State $Bv.doc("The current state of the saga.") $Bv.route(method = "GET",
   childrenToCancel @46 :List(Text) $Bv.internal $Bv.doc("Of an iteration that has ended.");
   repeatable @47 :Bool $Bv.internal;
   startInput @48 :Data $Bv.internal $Bv.doc("Of a repeatable run that has continued: the input before that.");
-  hasTakenSignal @49 :Bool $Bv.internal $Bv.doc("Since the run last started.");
-  hasContinued @50 :Bool $Bv.internal $Bv.doc("Since the run last started.");
+  mayRepeat @49 :Bool $Bv.internal $Bv.doc("False if the run has started again for unread signals, and has read none yet.");
+  hasContinued @50 :Bool $Bv.internal $Bv.doc("Of a repeatable run, since it last started.");
 }
 
 struct Start {
@@ -448,7 +448,7 @@ struct Started {
   at @9 :Int64 $Bv.instant;
   owner @10 :Text $Bv.optional;
   ownerSignals @11 :List(Text) $Bv.optional;
-  parent @12 :Text $Bv.optional $Bv.doc("Only if it does not wait for the run. Otherwise `follower` names it.");
+  parent @12 :Text $Bv.optional $Bv.doc("Version 0.3.0 and earlier name it only in `follower`.");
   ownerCanRead @13 :Bool;
   repeatable @14 :Bool;
 }

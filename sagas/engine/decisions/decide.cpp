@@ -39,32 +39,18 @@ duration outage_pause(const run::state& now, const runtime::context& when) {
   return linear_with_jitter(pause, 1, pause).pause_after(1, when.random);
 }
 
-std::string name_of_step(const run::state& now) {
-  return now.current < now.steps.size() ? now.steps[now.current].name : std::string();
-}
-
-void finish_step(const definition* about, const run::state& now, unfolding& out, const run::finished& done,
-                 timestamp at) {
-  if (now.status == run::status::compensating) {
-    out.happened(run::step_undone{done.step, at});
-    if (done.step == 0) out.happened(run::compensated{now.cause, at});
-    return;
-  }
-  if (now.is_workflow) {
-    if (!done.secret_hash.empty())
-      out.happened(run::callback_created{done.secret_hash, now.history[done.step].plan.callback});
-    return end_step(now, out, done.outcomes, done.at);
-  }
-  out.happened(run::step_done{done.step, done.results, next_step(*about, done.step + 1u, at), at});
-  if (now.current == about->steps.size()) out.happened(run::completed{now.definition, at});
-}
-
 /// Stores the results that a workflow's failed step has so far, so that no restart or redrive repeats their calls.
 void keep_results(const run::state& now, unfolding& out, const run::broken& broken) {
   if (!now.is_workflow || now.status != run::status::running || !now.awaited_calls.empty()) return;
   if (std::ranges::count_if(broken.outcomes, is_settled) >
       std::ranges::count_if(now.history[now.current].outcomes, is_settled))
     out.happened(run::sagas_awaited{{}, broken.outcomes});
+}
+
+bool escalates(const run::state& now, const run::broken& broken) {
+  return now.is_workflow && std::ranges::any_of(broken.refused, [&](std::uint16_t number) {
+           return now.history[now.current].plan.calls[call_index(number)].on_failure == run::child_failure::escalate;
+         });
 }
 
 /// `reach` is the last step that can begin before the current one is journaled.
@@ -81,8 +67,9 @@ void break_step(const step& step, std::size_t reach, const run::state& now, unfo
     return out.happened(run::attempt_failed{broken.step, failures - 1, broken.fault, when.now + pause, when.now});
   }
   // The node has not made the call, so this was no attempt.
-  const bool node_busy =
-      now.is_workflow && !broken.final && (broken.fault.code == "service_busy" || broken.fault.code == "overloaded");
+  const auto& code = broken.fault.code;
+  const bool node_busy = !broken.final && (code == "saga_too_many_signals" ||
+                                           (now.is_workflow && (code == "service_busy" || code == "overloaded")));
   if (node_busy || waits_for_target(broken)) {
     const auto least = node_busy ? overload_pause_min : outage_pause(now, when);
     const auto pause = std::max({policy.pause_after(failures, when.random), wished, least});
@@ -95,17 +82,21 @@ void break_step(const step& step, std::size_t reach, const run::state& now, unfo
     keep_results(now, out, broken);
     return out.happened(run::attempt_failed{broken.step, failures, broken.fault, when.now + pause, when.now});
   }
-  // No call failed: the step's function did. Compensating would have to evaluate it again.
+  // No call failed: the step's function did, or a payload exceeds a limit.
   const bool code_failed =
       broken.final && broken.refused.empty() && broken.fault.kind == to_string(error_kind::internal);
-  if (step.returns_faults && !code_failed) return end_step(now, out, broken.outcomes, when.now);
+  if (step.returns_faults && !code_failed)
+    return broken.waiting.empty() ? end_step(now, out, broken.outcomes, when.now)
+                                  : out.happened(run::sagas_awaited{broken.waiting, broken.outcomes});
   const bool may_turn_back =
       !now.point_of_no_return_passed ||
       (step.compensates_if_rejected && !broken.refused.empty() && !mutated("rejected-capture-parks"));
-  const bool stuck = undoing || !may_turn_back || code_failed;
+  const bool stuck = undoing || !may_turn_back || code_failed || escalates(now, broken);
   if (stuck && mutated("parked-letter-lost")) return out.happened(run::discarded{broken.fault.code, when.now});
   if (stuck) keep_results(now, out, broken);
-  if (stuck) return out.happened(run::parked{broken.fault, broken.refused, when.now});
+  if (stuck)
+    return out.happened(run::parked{broken.fault, broken.refused, when.now, broken.failed,
+                                    undoing ? broken.done : std::vector<std::uint16_t>()});
   // Only a rejection proves that the step did not succeed before the run was resumed.
   const bool may_have_run_ahead = broken.resumed && broken.refused.empty();
   const auto from = may_have_run_ahead ? static_cast<std::uint16_t>(reach) : broken.step;
@@ -123,17 +114,36 @@ bool continues_state(const run::state& now, const run::advance& found) {
   }
   if (found.broken) return found.broken->step == position && (position < step_count || now.is_workflow);
   if (!found.proposal) return true;
+  const bool stores_outcomes = std::holds_alternative<run::await_sagas>(*found.proposal);
+  const bool plans_compensation = std::holds_alternative<run::plan_compensation>(*found.proposal);
+  if (undoing) return now.is_workflow && position >= 0 && (stores_outcomes || plans_compensation);
   const bool within_step = position < step_count && !now.replans;
-  return now.is_workflow && !undoing && within_step == std::holds_alternative<run::await_sagas>(*found.proposal);
+  return now.is_workflow && !plans_compensation && within_step == stores_outcomes;
 }
 
-/// Such a wait has no time limit and never parks the run, so only an operator can end a cycle of them.
-bool compensation_awaits_saga(const run::state& now) {
-  return now.is_workflow && now.status == run::status::compensating &&
-         std::ranges::any_of(workflow_branches(now), awaits_saga, &branch::asked);
+bool needs_version_after_0_3(const run::advance& found) {
+  if (found.update) return true;
+  const auto* next = found.proposal ? std::get_if<run::plan_step>(&*found.proposal) : nullptr;
+  return next && !fits_version_0_3(next->plan);
 }
 
 }  // namespace
+
+void finish_step(const definition* about, const run::state& now, unfolding& out, const run::finished& done,
+                 timestamp at) {
+  if (now.status == run::status::compensating) {
+    out.happened(run::step_undone{done.step, at});
+    if (done.step == 0) out.happened(run::compensated{now.cause, at});
+    return;
+  }
+  if (now.is_workflow) {
+    if (!done.secret_hash.empty())
+      out.happened(run::callback_created{done.secret_hash, now.history[done.step].plan.callback});
+    return end_step(now, out, done.outcomes, done.at);
+  }
+  out.happened(run::step_done{done.step, done.results, next_step(*about, done.step + 1u, at), at});
+  if (now.current == about->steps.size()) out.happened(run::completed{now.definition, at});
+}
 
 decision on(const definitions& known, run::state& now, const run::advance& found, const runtime::context& about) {
   const bool at_work = now.status == run::status::running || now.status == run::status::compensating;
@@ -141,15 +151,16 @@ decision on(const definitions& known, run::state& now, const run::advance& found
   unfolding out(now);
   const auto* chosen = known.find(now.definition, now.version);
   if (!now.is_workflow && !check_resumable(chosen, now)) {
-    if (found.broken) out.happened(run::parked{found.broken->fault, {}, about.now});
+    if (found.broken) out.happened(parked_by(found.broken->fault, about.now));
     return out.take();
   }
   if (!continues_state(now, found)) return nothing();
+  if (needs_version_after_0_3(found)) BV_TRY(check_cluster_after_0_3(about.known));
   for (const auto& done : found.finished) finish_step(chosen, now, out, done, about.now);
   if (!found.broken) {
-    if (found.proposal) follow_proposal(known, now, out, *found.proposal, about);
+    if (found.proposal) follow_proposal(known, now, out, *found.proposal, found.update, about);
   } else if (needs_function(now)) {
-    out.happened(run::parked{found.broken->fault, {}, about.now});
+    out.happened(parked_by(found.broken->fault, about.now));
   } else if (now.is_workflow) {
     break_step(options_of_step(now), now.current, now, out, *found.broken, about);
   } else {
@@ -162,7 +173,7 @@ decision on(const definitions& known, run::state& now, const run::cancel& wish, 
   switch (now.status) {
     case run::status::unstarted: return unknown_saga();
     case run::status::compensating: return nothing();
-    case run::status::parked: return rejected("saga_parked", "the saga is parked: redrive or discard it");
+    case run::status::parked: return rejected("saga_parked", "the saga is parked: redrive, compensate or discard it");
     case run::status::running: break;
     default: return rejected("saga_over", "the saga has ended");
   }
@@ -172,25 +183,6 @@ decision on(const definitions& known, run::state& now, const run::cancel& wish, 
   unfolding out(now);
   undo_all(known.find(now.definition, now.version), now, out, run::cause::cancel,
            fault_of(error_kind::conflict, "cancelled", wish.reason, name_of_step(now)), about.now);
-  return out.take();
-}
-
-decision on(const definitions&, run::state& now, const run::redrive&, const runtime::context& about) {
-  if (now.status == run::status::unstarted) return unknown_saga();
-  if (now.status != run::status::parked) return rejected("saga_not_parked", "only a parked saga can be redriven");
-  unfolding out(now);
-  out.happened(run::redriven{about.now, now.parked_while});
-  return out.take();
-}
-
-decision on(const definitions&, run::state& now, const run::discard& wish, const runtime::context& about) {
-  if (now.status == run::status::unstarted) return unknown_saga();
-  unfolding out(now);
-  if (compensation_awaits_saga(now))
-    out.happened(
-        run::parked{fault_of(error_kind::conflict, "cancelled", wish.reason, name_of_step(now)), {}, about.now});
-  if (now.status != run::status::parked) return rejected("saga_not_parked", "only a parked saga can be discarded");
-  out.happened(run::discarded{wish.reason, about.now});
   return out.take();
 }
 
@@ -218,43 +210,6 @@ decision on(const definitions& known, run::state& now, const run::wake&, const r
   return out.take();
 }
 
-decision on(const definitions& known, run::state& now, const run::join& wish, const runtime::context& about) {
-  if (now.status == run::status::unstarted) return unknown_saga();
-  unfolding out(now);
-  if (!follows(now, wish.follower)) {
-    if (!wish.cancel) BV_TRY(check_not_awaiting(now, wish.follower));
-    BV_TRY(check_room_for(now, wish.follower));
-    out.happened(run::joined{wish.follower});
-  }
-  const bool stands = now.point_of_no_return_passed && !mutated("cancel-races-confirm");
-  // A workflow's compensations are stored, so they run whatever has parked it.
-  const bool parked_early =
-      now.is_workflow && now.status == run::status::parked && now.parked_while == run::status::running;
-  if (wish.cancel && parked_early && !stands) out.happened(run::redriven{about.now, run::status::running});
-  if (wish.cancel && now.status == run::status::running && !stands)
-    undo_all(known.find(now.definition, now.version), now, out, run::cause::cancel,
-             fault_of(error_kind::conflict, "cancelled", wish.reason, name_of_step(now)), about.now);
-  return out.take();
-}
-
-decision on(const definitions&, run::state& now, const run::member_ends& wish, const runtime::context& about) {
-  const bool awaited = now.status == run::status::compensating || now.status == run::status::parked ||
-                       (now.status == run::status::running && wish.member.step >= now.current);
-  if (!awaited || wish.member.iteration != now.iteration) return nothing();
-  for (const auto& known : now.members)
-    if (known.step == wish.member.step && known.branch == wish.member.branch) return nothing();
-  unfolding out(now);
-  out.happened(run::member_ended{wish.member, about.now});
-  return out.take();
-}
-
-decision on(const definitions&, run::state& now, const run::followers_told&, const runtime::context&) {
-  if (!is_over(now.status) || !is_active(now)) return nothing();
-  unfolding out(now);
-  out.happened(run::followers_informed{});
-  return out.take();
-}
-
 run::next next_step(const definition& about, std::size_t index, timestamp now) {
   if (index >= about.steps.size()) return {};
   const auto& step = about.steps[index];
@@ -262,7 +217,7 @@ run::next next_step(const definition& about, std::size_t index, timestamp now) {
 }
 
 void undo_all(const definition* about, const run::state& now, unfolding& out, run::cause why, run::fault fault,
-              timestamp at) {
+              timestamp at, std::vector<std::uint16_t> refused) {
   if (now.steps.empty()) {
     out.happened(run::compensation_began{why, std::move(fault), 0, {}, at});
     return out.happened(run::compensated{why, at});
@@ -270,7 +225,8 @@ void undo_all(const definition* about, const run::state& now, unfolding& out, ru
   const bool ran_ahead = about && !now.is_workflow;
   auto from = std::min<std::size_t>(ran_ahead ? reach_of(*about, now.current) : now.current, now.steps.size() - 1);
   if (mutated("workflow-skips-last-compensation") && now.is_workflow && from > 0) --from;
-  out.happened(run::compensation_began{why, std::move(fault), static_cast<std::uint16_t>(from), {}, at});
+  out.happened(
+      run::compensation_began{why, std::move(fault), static_cast<std::uint16_t>(from), std::move(refused), at});
 }
 
 }  // namespace decisions
@@ -279,7 +235,12 @@ result<std::vector<run::event>> decide(const definitions& known, run::state& now
                                        const runtime::context& about, saga_input* decoded_input) {
   if (const auto* start = std::get_if<run::start>(&asked))
     return decisions::on(known, now, *start, about, decoded_input);
-  return std::visit([&](const auto& one) { return decisions::on(known, now, one, about); }, asked);
+  const bool was_over = is_over(now.status);
+  auto events = std::visit([&](const auto& one) { return decisions::on(known, now, one, about); }, asked);
+  if (events && now.repeatable && !was_over)
+    if (auto restart = decisions::repetition(known, now, about.now))
+      evolve(now, events->emplace_back(*std::move(restart)));
+  return events;
 }
 
 void on_finished(const definition* about, run::state& now, const run::finished& step, timestamp at) {

@@ -2,15 +2,16 @@
 
 #include <algorithm>
 #include <memory>
+#include <set>
 #include <tuple>
 #include <utility>
 
-#include "base/hash.hpp"
 #include "base/mutation.hpp"
 #include "base/probes/probe.hpp"
 #include "sagas/engine/core.hpp"
 #include "sagas/engine/dead_letter.hpp"
 #include "sagas/engine/saga_entity.hpp"
+#include "sagas/engine/workflow/compensation.hpp"
 
 namespace bv::sagas {
 namespace {
@@ -75,7 +76,10 @@ void supervisor::committed(const runtime::entity_state& state, std::uint64_t ver
   }
   trace_committed(entity.value, latest_version_ == 0 && entity.loaded);
   latest_version_ = version;
-  if (status_before != run::status::unstarted && status_before != latest_.status) count_status();
+  if (status_before != run::status::unstarted && status_before != latest_.status) {
+    count_status();
+    if (is_over(latest_.status) && !entity.value.signals.empty()) report_unread_signals(entity.value);
+  }
   settle();
 }
 
@@ -94,6 +98,10 @@ void supervisor::settle() {
 
 void supervisor::adopt() {
   if (working_.is_workflow) leave_workflow_state();
+  if (latest_.iteration != working_.iteration) {
+    definition_ = nullptr;
+    if (latest_.restarts > 0) input_.reset();
+  }
   update_state(working_, latest_, 1);
   if (trace_) trace_->on_working(working_);
   known_version_ = latest_version_;
@@ -122,6 +130,10 @@ const step& supervisor::options() const {
 void supervisor::drive() {
   if (reread_) return;  // adopt() follows
   while (under_way_ == 0 || open_) {
+    if (!working_.children_to_cancel.empty()) {
+      cancel_children();
+      break;
+    }
     if (!at_work()) {
       if (!pending_.empty())
         flush();
@@ -139,6 +151,10 @@ void supervisor::drive() {
       fail_step();
       break;
     }
+    if (lacks_results(working_)) {
+      record_results();
+      break;
+    }
     if (!finish_step()) break;
   }
   arm();
@@ -154,24 +170,25 @@ void supervisor::let_go() {
   std::exchange(pending_, {});
   input_.reset();
   cause_.reset();
+  planned_.reset();
+}
+
+result<void> supervisor::find_definition() {
+  if (definition_) return {};
+  const auto* found = engine_->known.find(working_.definition, working_.version);
+  BV_TRY(check_resumable(found, working_));
+  auto decoded = input_ && !working_.is_workflow ? result<saga_input>(input_) : found->decode_input(working_.input);
+  if (!decoded) return failure(error_kind::internal, "saga_input_unreadable", describe(decoded.error()));
+  definition_ = found;
+  input_ = *std::move(decoded);
+  return {};
 }
 
 /// False if the run is being parked.
 bool supervisor::load_definition() {
-  if (definition_) return true;
-  const auto* found = engine_->known.find(working_.definition, working_.version);
-  if (const auto resumable = check_resumable(found, working_); !resumable) {
-    give_up(resumable.error());
-    return false;
-  }
-  auto decoded = input_ && !working_.is_workflow ? result<saga_input>(input_) : found->decode_input(working_.input);
-  if (!decoded) {
-    give_up({error_kind::internal, "saga_input_unreadable", describe(decoded.error())});
-    return false;
-  }
-  definition_ = found;
-  input_ = *std::move(decoded);
-  return true;
+  const auto found = find_definition();
+  if (!found) give_up(found.error());
+  return found.has_value();
 }
 
 /// False if the step can't begin now; whatever lets it begin calls drive() again.
@@ -220,6 +237,7 @@ bool supervisor::finish_step() {
     }
   }
   open_.reset();
+  if (under_way_ > 0) abandon_calls();  // they have lost a race
   const auto now = services_.now();
   if (pending_.empty()) {
     pending_since_ = now;
@@ -248,22 +266,22 @@ void supervisor::flush(std::optional<run::broken> broken) {
   flushing_ = true;
   flushed_ = pending_.size();
   const bool reread = broken || proposal_;
-  run::command found =
-      run::advance{working_.is_workflow ? known_progress_ : known_version_, pending_, std::move(broken), proposal_};
+  run::command found = run::advance{working_.is_workflow ? known_progress_ : known_version_, pending_,
+                                    std::move(broken), proposal_, proposal_ ? update_ : std::nullopt};
   advance_ = run::contract::encode(found);
-  send_advance(decoded_value(std::move(found), advance_), reread);
+  send_advance(decoded_value(std::move(found), advance_), reread, true);
 }
 
-void supervisor::send_advance(decoded_value value, bool reread) {
+void supervisor::send_advance(decoded_value value, bool reread, bool is_first) {
   // Without a command id: at another version it is without effect, so it needs no memory to be safe.
   auto request = request_to(self_, advance_, {});
   request.value = std::move(value);
-  services_.ask(std::move(request), [this, reread](const result<runtime::receipt>& done) {
+  services_.ask(std::move(request), [this, reread, is_first](const result<runtime::receipt>& done) {
     if (done) return advanced(*done, reread);
-    if (is_refusal(done.error().kind))
+    if (is_refusal(done.error().kind) || (is_first && done.error().code == "cluster_upgrading"))
       engine_->notes({runtime::note_level::error, "a saga can't record its progress: " + describe(done.error()),
                       self_.text(), latest_.trace, latest_.correlation});
-    services_.after(own_retry, [this, reread] { send_advance({}, reread); });
+    services_.after(own_retry, [this, reread] { send_advance({}, reread, false); });
   });
 }
 
@@ -316,6 +334,22 @@ void supervisor::count_status() {
   }
 }
 
+/// A signal that only ends the pause of a polling step is never read.
+void supervisor::report_unread_signals(const run::state& ended) {
+  const auto* saga = engine_->known.find(ended.definition, ended.version);
+  std::set<std::string_view> names;
+  for (const auto& signal : ended.signals) {
+    if (saga && std::ranges::count(saga->steps, signal.name, &step::wake_signal) > 0) continue;
+    engine_->measured.unread_signals.add();
+    names.insert(signal.name);
+  }
+  for (const auto name : names)
+    engine_->notes({runtime::note_level::warning,
+                    "a run has ended without reading the signal '" + std::string(name) +
+                        "', which stays in its state; see `bv sagas show " + std::string(self_.id()) + "`",
+                    self_.text(), ended.trace, ended.correlation});
+}
+
 // --- Time ------------------------------------------------------------------------------------------
 
 void supervisor::arm() {
@@ -360,40 +394,6 @@ void supervisor::wake() {
                 [this](result<runtime::receipt> done) {
                   if (!done) services_.after(own_retry, [this] { wake(); });
                 });
-}
-
-// --- Those who wait for the end ----------------------------------------------------------------------
-
-void supervisor::tell_followers() {
-  if (telling_ > 0 || !is_over(working_.status) || !is_active(working_)) return;
-  if (told_version_ != known_version_ || mutated("followers-notified-from-the-start")) first_unreached_.reset();
-  told_version_ = known_version_;
-  for (auto i = std::exchange(first_unreached_, std::nullopt).value_or(0); i < working_.followers.size(); ++i) {
-    const auto& follower = working_.followers[i];
-    if (follower.told) continue;
-    ++telling_;
-    const auto who = entity_key::trusted(self_.tenant(), saga_type_name, follower.saga);
-    const run::member_ends news{
-        {follower.step, follower.branch, working_.status, working_.fault, working_.output, follower.iteration}};
-    auto id = std::string(self_.id()).append("#end>").append(follower.saga) + "#" + std::to_string(follower.step) +
-              "." + std::to_string(follower.branch);
-    // The command is idempotent, and a workflow that loops would have to remember an id for each iteration.
-    id = follower.iteration == 0 ? "saga-end:" + to_hex(hash128(id)) : "";
-    services_.ask(request_to(who, run::contract::encode(run::command(news)), std::move(id)),
-                  [this, i](const auto& done) { follower_told(i, done || is_refusal(done.error().kind)); });
-  }
-}
-
-void supervisor::follower_told(std::size_t index, bool reached) {
-  if (!reached) first_unreached_ = std::min(index, first_unreached_.value_or(index));
-  if (--telling_ > 0) return;
-  if (first_unreached_ && !mutated("follower-not-told-again"))
-    return services_.after(own_retry, [this] { tell_followers(); });
-  auto request = request_to(self_, run::contract::encode(run::command(run::followers_told{})), {});
-  if (!mutated("late-follower-not-told")) request.expected_version = told_version_;  // later followers were not told
-  services_.ask(std::move(request), [this](result<runtime::receipt> done) {
-    if (!done) services_.after(own_retry, [this] { tell_followers(); });
-  });
 }
 
 }  // namespace bv::sagas

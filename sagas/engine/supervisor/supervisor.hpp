@@ -47,10 +47,8 @@ class supervisor final : public runtime::companion {
   static constexpr duration unjournaled_max = std::chrono::seconds{1};
   /// Between two tries to reach a saga, this one or one that waits for it.
   static constexpr duration own_retry = std::chrono::milliseconds{200};
-  /// What a service may answer.
-  static constexpr std::size_t answer_size_bytes_max = 64 * 1024;
-  /// What a query or an entity's state may add to the journal.
-  static constexpr std::size_t read_size_bytes_max = std::size_t{256} << 10;
+  /// Children that are cancelled at once at the end of an iteration.
+  static constexpr std::size_t cancellations_at_once_max = 16;
 
   /// A step, and whether it is executed or compensated.
   struct position {
@@ -66,10 +64,22 @@ class supervisor final : public runtime::companion {
     std::uint16_t branch_number : 16;
   };
 
+  /// What this supervisor knows of the calls of the last step that it has planned itself. No other has sent any of them.
+  struct planned_step {
+    std::uint64_t iteration = 0;
+    std::uint32_t step = 0;
+    std::size_t calls_sent = 0;                         ///< they are sent in order
+    std::map<std::uint16_t, call_result> results = {};  ///< by branch number
+  };
+  struct code_attempt;
+
+  [[nodiscard]] const saga_settings& settings() const { return engine_->known.settings(); }
+
   // The saga's way.
   void settle();
   void adopt();
   void drive();
+  result<void> find_definition();
   bool load_definition();
   bool open_step();
   position current_position() const;
@@ -90,6 +100,11 @@ class supervisor final : public runtime::companion {
   void resume();
   void run_function();
   void on_decided(result<workflow_decision> decision);
+  result<run::proposal> proposal_for(workflow_decision decision);
+  void keep_stored_compensations(const error& cause);
+  void record_results();
+  planned_step* planned_current_step();
+  void abandon_calls();
   void retry_function(const error& cause);
   result<void> create_callback(run::finished& done) const;
   void await_sagas();
@@ -101,16 +116,24 @@ class supervisor final : public runtime::companion {
   bool is_overdue() const;
   static error unknown_service(const call& asked, error_kind kind);
   std::optional<call_result> known_answer(const branch& one) const;
+  std::optional<call_result> known_repetition(const branch& one) const;
+  bool is_compensation(const branch& one) const;
+  static error payload_too_large(const std::string& what, std::size_t size_bytes_max);
   void ask(branch& one);
   bool needs_barrier(const call& asked) const;
   void ask_after_barrier(const branch& one);
   void send_call(branch& one);
   void ask_entity(branch& one);
   void ask_redriven(const branch& one, bool under_first_id);
+  call_result service_result(const std::string& service, bool is_http, bool needs_response,
+                             result<bytes> response) const;
   void ask_service(branch& one);
   void ask_query(const branch& one);
   void ask_state(const branch& one);
   void ask_saga(const branch& one);
+  void ask_code(const branch& one);
+  void execute_code(const std::shared_ptr<code_attempt>& attempt);
+  void on_code_progress(const std::shared_ptr<code_attempt>& attempt, result<code_progress> progress);
   void fail_later(const branch& one, const error& why);
   timestamp attempt_deadline() const;
   const run::member* member_of(const branch& one) const;
@@ -122,9 +145,10 @@ class supervisor final : public runtime::companion {
 
   // The journal.
   void flush(std::optional<run::broken> broken = {});
-  void send_advance(decoded_value value, bool reread);
+  void send_advance(decoded_value value, bool reread, bool is_first);
   void advanced(const runtime::receipt& done, bool reread);
   void count_status();
+  void report_unread_signals(const run::state& ended);
   void trace_committed(const run::state& state, bool recovered);
 
   // Time and others.
@@ -134,6 +158,7 @@ class supervisor final : public runtime::companion {
   void wake();
   timestamp slow_calls_due() const;
   void send_slow_calls();
+  void cancel_children();
   void tell_followers();
   void follower_told(std::size_t index, bool reached);
 
@@ -165,6 +190,8 @@ class supervisor final : public runtime::companion {
   std::unique_ptr<workflow_session> session_;
   step planned_options_;                   ///< of a workflow's open step
   std::optional<run::proposal> proposal_;  ///< not journaled yet
+  std::optional<run::update> update_;      ///< belongs to proposal_
+  std::unique_ptr<planned_step> planned_;  ///< null unless a compensation of that step needs its result
   bool resuming_ = false;                  ///< the session's decision is outstanding
   std::uint32_t resume_failures_ = 0;      ///< in a row
   timestamp resume_at_;
@@ -180,6 +207,7 @@ class supervisor final : public runtime::companion {
   timestamp armed_;
   timestamp woken_for_;
   bool slow_calls_sent_ = false;  ///< those of definition::when_slow
+  bool cancelling_children_ = false;
   std::uint32_t telling_ = 0;
   /// The index of the follower at which the next attempt starts. A shard that admits only some of the commands would
   /// otherwise get the same first ones in every attempt.

@@ -4,27 +4,15 @@
 
 #include "base/hash.hpp"
 #include "base/mutation.hpp"
-#include "base/text/utf8.hpp"
 #include "sagas/engine/core.hpp"
 #include "sagas/engine/http/http_call.hpp"
-#include "sagas/engine/reaction.hpp"
 #include "sagas/engine/resilience/service_gate.hpp"
 #include "sagas/engine/supervisor/supervisor.hpp"
+#include "sagas/engine/workflow/compensation.hpp"
 #include "sagas/engine/workflow/plan.hpp"
 
 namespace bv::sagas {
 namespace {
-
-constexpr std::size_t reason_size_max = 200;  // the contract's
-
-/// The limit counts characters, and text that is cut within one is invalid.
-std::string truncated_reason(std::string_view reason) {
-  std::size_t size = 0;
-  for (std::size_t characters = 0; size < reason.size(); ++size) {
-    if (starts_character(reason[size]) && ++characters > reason_size_max) break;
-  }
-  return std::string(reason.substr(0, size));
-}
 
 call_result result_of_receipt(result<runtime::receipt>&& done) {
   if (!done) return {.fault = std::move(done).error()};
@@ -59,6 +47,10 @@ std::uint16_t supervisor::place_of(const branch& one) const {
 
 /// What is known without asking: how the saga ended that the branch waits for, or what an earlier go was answered.
 std::optional<call_result> supervisor::known_answer(const branch& one) const {
+  if (working_.status == run::status::running)
+    if (const auto* supplied = supplied_outcome(working_.steps[working_.current], one.number))
+      return call_result{*supplied};
+  if (auto known = known_repetition(one)) return known;
   if (one.asked.fault) return call_result{.fault = *one.asked.fault};
   if (const auto* ended = member_of(one)) return result_of(one.asked, *ended);
   if (!working_.awaited_calls.empty() && !std::ranges::binary_search(working_.awaited_calls, one.number))
@@ -70,6 +62,26 @@ std::optional<call_result> supervisor::known_answer(const branch& one) const {
   if (got_done_.at != current_position()) return std::nullopt;
   const auto found = got_done_.answers.find(one.number);
   return found == got_done_.answers.end() ? std::nullopt : std::optional(found->second);
+}
+
+/// Spares the repetition of a call whose response has arrived, or that was never sent.
+std::optional<call_result> supervisor::known_repetition(const branch& one) const {
+  if ((one.number & repeat_branch) == 0 || !planned_ || planned_->iteration != working_.iteration ||
+      planned_->step != working_.current)
+    return std::nullopt;
+  if (call_index(one.number) >= planned_->calls_sent)
+    return call_result{.fault = error{error_kind::conflict, "no_effect", "the call was not sent"}};
+  const auto found = planned_->results.find(call_index(one.number));
+  return found == planned_->results.end() ? std::nullopt : std::optional(found->second);
+}
+
+bool supervisor::is_compensation(const branch& one) const {
+  return working_.status == run::status::compensating && (one.number & repeat_branch) == 0;
+}
+
+error supervisor::payload_too_large(const std::string& what, std::size_t size_bytes_max) {
+  return {error_kind::internal, std::string(payload_too_large_code),
+          what + " exceeds " + std::to_string(size_bytes_max) + " bytes" + raise_limit_hint};
 }
 
 /// How the saga ended that the branch waits for, or null.
@@ -98,10 +110,11 @@ bool supervisor::is_overdue() const {
 
 /// Error `saga_step_too_large`: they would not fit into a command. A step list's advance has no plan beside them.
 result<void> supervisor::check_outcomes_size(std::size_t size_bytes) const {
-  const auto size_max = workflow_step_size_bytes_max * (working_.is_workflow ? 1 : 2);
+  const auto size_max = settings().step_size_bytes_max() * (working_.is_workflow ? 1 : 2);
   if (size_bytes <= size_max) return {};
-  return failure(error_kind::internal, "saga_step_too_large",
-                 "the results of a step must not exceed " + std::to_string(size_max) + " bytes in total");
+  return failure(
+      error_kind::internal, "saga_step_too_large",
+      "the results of a step must not exceed " + std::to_string(size_max) + " bytes in total" + raise_limit_hint);
 }
 
 result<std::vector<run::outcome>> supervisor::storable_outcomes() const {
@@ -141,8 +154,10 @@ void supervisor::fail_step() {
 /// The same for every retry of a call, also after a restart, so the target repeats its first response. Only the redrive
 /// of a rejected call gets a new ID, because the target would repeat the rejection.
 std::string supervisor::command_id(const branch& one, run::status direction) const {
-  auto id = call_id(self_.id(), working_, working_.current, one.number, direction == run::status::compensating,
-                    one.asked.command_id);
+  // The repeated start of a child names another follower, so it cannot have the same ID.
+  const bool repeats = (one.number & repeat_branch) != 0 && !awaits_saga(one.asked);
+  auto id = call_id(self_.id(), working_, working_.current, repeats ? call_index(one.number) : one.number,
+                    direction == run::status::compensating && !repeats, one.asked.command_id);
   if (mutated("unknown-outcome-under-new-id")) id += "~" + std::to_string(services_.random().next());
   return id;
 }
@@ -150,9 +165,7 @@ std::string supervisor::command_id(const branch& one, run::status direction) con
 /// A call that is undone may still be on its way, from this supervisor's predecessor on another node too.
 runtime::command_request supervisor::request_for(const branch& one, entity_key who, bytes command) {
   auto request = request_to(std::move(who), std::move(command), command_id(one, working_.status));
-  if (one.undoes_there)
-    request.voids =
-        command_id({static_cast<std::uint16_t>(one.number & ~cancel_branch), one.asked}, run::status::running);
+  if (one.undoes_there) request.voids = command_id({call_index(one.number), one.asked}, run::status::running);
   request.deadline = attempt_deadline();
   if (trace_) request.from.trace = trace_->attempt_trace();
   return request;
@@ -187,7 +200,7 @@ void supervisor::ask(branch& one) {
 /// A query stays on the node, but must see the run's earlier steps, and read models see only commits. A read of an
 /// entity waits for that entity's commit by itself.
 bool supervisor::needs_barrier(const call& asked) const {
-  if (asked.to == call::target::entity || asked.to == call::target::state || awaits_saga(asked)) return false;
+  if (asked.to == call::target::entity || asked.to == call::target::state || targets_saga(asked)) return false;
   if (mutated("barrier-only-at-point-of-no-return") && !working_.point_of_no_return_passed) return false;
   return !services_.all_committed();
 }
@@ -207,12 +220,15 @@ void supervisor::ask_after_barrier(const branch& one) {
 
 void supervisor::send_call(branch& one) {
   engine_->measured.calls.add();
+  if (auto* planned = planned_current_step())
+    planned->calls_sent = std::max<std::size_t>(planned->calls_sent, call_index(one.number) + 1U);
   switch (one.asked.to) {
     case call::target::entity: return one.asked.command_id.empty() ? ask_entity(one) : ask_redriven(one, true);
     case call::target::service:
     case call::target::http: return ask_service(one);
     case call::target::query: return ask_query(one);
     case call::target::state: return ask_state(one);
+    case call::target::code: return ask_code(one);
     case call::target::saga:
     case call::target::saga_end:
     case call::target::saga_cancel: return ask_saga(one);
@@ -229,7 +245,7 @@ void supervisor::ask_entity(branch& one) {
   const auto make_request = [&] {  // its result is constructed in the parameter, without a move
     auto request = request_for(one, *std::move(who), std::move(one.asked.body));
     request.value = std::move(one.asked.value);
-    request.wants_events = working_.is_workflow && working_.status == run::status::running;
+    request.wants_events = working_.is_workflow && !is_compensation(one);
     return request;
   };
   services_.ask(make_request(), [this, ticket = call_ticket{epoch_, one.number}](result<runtime::receipt>&& done) {
@@ -258,34 +274,52 @@ error supervisor::unknown_service(const call& asked, error_kind kind) {
   return {kind, "service_unknown", "this node has no service '" + asked.name + "'" + hint, asked.name};
 }
 
+/// A service that has sent too large a response has done its work, so the call must not count as failed.
+call_result supervisor::service_result(const std::string& service, bool is_http, bool needs_response,
+                                       result<bytes> response) const {
+  const auto size_max = settings().response_size_bytes_max();
+  const bool too_large =
+      response ? !is_http && response->size() > size_max : response.error().code == "http_response_too_large";
+  if (too_large && !needs_response) return {};
+  if (too_large)
+    return {.fault = payload_too_large("'" + service + "' has accepted the request, but its response", size_max)};
+  if (!response) return {.fault = std::move(response).error()};
+  auto rejection = is_http ? rejection_of(service, *response) : std::nullopt;
+  return {{.body = *std::move(response)}, std::move(rejection)};
+}
+
 void supervisor::ask_service(branch& one) {
   const bool is_http = one.asked.to == call::target::http;
+  if (http_request sent; is_http && one.asked.body.size() > settings().request_size_bytes_max() &&
+                         decode(one.asked.body, sent) && sent.body.size() > settings().request_size_bytes_max())
+    return fail_later(
+        one, payload_too_large("the request to '" + one.asked.name + "'", settings().request_size_bytes_max()));
   const auto at = current_position();
+  const bool needs_response = !is_compensation(one);
   const auto traced = trace_ ? trace_->start_call(one.asked.name, one.number) : nullptr;
-  auto deliver = services_.on_shard(
-      [this, epoch = epoch_, number = one.number, name = one.asked.name, is_http, at, traced](result<bytes> response) {
-        if (!response && response.error().kind == error_kind::timeout && epoch >= abandoned_before_) uncertain_ = at;
-        auto answer =
-            result_of_response(std::move(response), is_http ? http_response_size_bytes_max : answer_size_bytes_max);
-        if (is_http && !answer.fault) answer.fault = rejection_of(name, answer.outcome.body);
-        if (traced) {
-          if (answer.fault) traced->set_error(*answer.fault);
-          services_.tracing()->finish(traced);
-        }
-        answered(epoch, number, std::move(answer));
-      });
+  auto deliver = services_.on_shard([this, epoch = epoch_, number = one.number, name = one.asked.name, is_http, at,
+                                     traced, needs_response](result<bytes> response) {
+    if (!response && response.error().kind == error_kind::timeout && epoch >= abandoned_before_) uncertain_ = at;
+    auto answer = service_result(name, is_http, needs_response, std::move(response));
+    if (traced) {
+      if (answer.fault) traced->set_error(*answer.fault);
+      services_.tracing()->finish(traced);
+    }
+    answered(epoch, number, std::move(answer));
+  });
   const auto service = engine_->services.find(one.asked.name);
   if (service == engine_->services.end()) return deliver(failure(unknown_service(one.asked, error_kind::unavailable)));
   const bool may_have_run_ahead =
       recovered_ && !working_.is_workflow && definition_->journaled == progress::checkpoints;
-  service_request request{.body = std::move(one.asked.body),
-                          .idempotency_key = command_id(one, working_.status),
-                          .trace = traced ? traced->trace() : latest_.trace,
-                          .deadline = service->second->policy().backpressure ? wake_at(working_) : attempt_deadline(),
-                          .tenant = std::string(self_.tenant()),
-                          .attempt_timeout = is_http ? options().answer_within : duration{},
-                          .earlier_outcome_unknown = uncertain_ == at || may_have_run_ahead,
-                          .tracing = traced ? services_.tracing() : nullptr};
+  service_request request{
+      .body = std::move(one.asked.body),
+      .idempotency_key = command_id(one, working_.status),
+      .trace = traced ? traced->trace() : latest_.trace,
+      .deadline = service->second->policy().backpressure ? wake_at(working_) : attempt_deadline(),
+      .tenant = std::string(self_.tenant()),
+      .attempt_timeout = is_http ? options().answer_within : duration{},
+      .earlier_outcome_unknown = uncertain_ == at || may_have_run_ahead || (one.number & repeat_branch) != 0,
+      .tracing = traced ? services_.tracing() : nullptr};
   if (const auto gate = engine_->gates.find(one.asked.name); gate != engine_->gates.end())
     return gate->second->call(service->second, std::move(request), std::move(deliver));
   service->second->call(std::move(request), std::move(deliver));
@@ -297,7 +331,8 @@ void supervisor::ask_query(const branch& one) {
                       {error_kind::unavailable, "queries_unavailable", "this node does not run queries for sagas"});
   engine_->queries(std::string(self_.tenant()), one.asked.name, one.asked.body,
                    services_.on_shard([this, epoch = epoch_, number = one.number](result<bytes> response) {
-                     answered(epoch, number, result_of_response(std::move(response), read_size_bytes_max));
+                     answered(epoch, number,
+                              result_of_response(std::move(response), settings().request_size_bytes_max()));
                    }));
 }
 
@@ -308,42 +343,10 @@ void supervisor::ask_state(const branch& one) {
                  [this, epoch = epoch_, number = one.number](result<runtime::entity_view> seen) {
                    if (!seen) return answered(epoch, number, {.fault = std::move(seen).error()});
                    if (seen->version == 0 || seen->deleted) return answered(epoch, number, {});
-                   auto answer = result_of_response(std::move(seen->state), read_size_bytes_max);
+                   auto answer = result_of_response(std::move(seen->state), settings().request_size_bytes_max());
                    answer.outcome.version = seen->version;
                    answered(epoch, number, std::move(answer));
                  });
-}
-
-void supervisor::ask_saga(const branch& one) {
-  const auto who = entity_key::make(self_.tenant(), saga_type_name, saga_id(one.asked.name, one.asked.id));
-  if (!who) return fail_later(one, who.error());
-  if (*who == self_) {
-    const bool cancels = one.asked.to == call::target::saga_cancel;
-    if (cancels && working_.status == run::status::compensating)
-      return services_.after({}, [this, epoch = epoch_, number = one.number] { answered(epoch, number, {}); });
-    if (!cancels || working_.is_workflow)
-      return fail_later(one, {error_kind::conflict, "saga_awaits_itself", "a run cannot start or wait for itself"});
-  }
-  const run::follower me{std::string(self_.id()), static_cast<std::uint16_t>(working_.current), place_of(one), false,
-                         working_.iteration};
-  const bool starts = one.asked.to == call::target::saga;
-  const auto wish =
-      starts ? start_command(one.asked, {.follower = me,
-                                         .trace = trace_ ? trace_->step_trace() : latest_.trace,
-                                         .correlation = latest_.correlation,
-                                         .owner = working_.owner.value_or("")})
-             : run::command(run::join{me, one.asked.to == call::target::saga_cancel, truncated_reason(one.asked.body)});
-  auto request = request_for(one, *who, run::contract::encode(wish));
-  services_.ask(std::move(request), [this, epoch = epoch_, number = one.number, starts](result<runtime::receipt> done) {
-    if (!done && !starts && done.error().code == "saga_unknown")
-      return answered(epoch, number, {{.name = std::string(to_string(run::status::unstarted))}});
-    if (!done && done.error().code == "unknown_member") done.error().kind = error_kind::unavailable;  // an older leader
-    if (!done) return answered(epoch, number, {.fault = std::move(done).error()});
-    if (epoch < abandoned_before_) return;
-    --under_way_;
-    if (epoch == epoch_) open_->waits(number);
-    drive();  // its end comes with a commit of this saga
-  });
 }
 
 /// 0 if there is nothing to send.
@@ -382,6 +385,11 @@ void supervisor::send_slow_calls() {
 void supervisor::answered(std::uint64_t epoch, std::uint16_t branch_number, call_result answer) {
   if (epoch < abandoned_before_) return;
   --under_way_;
+  // While results are lacking, no compensation of this step has been sent, so the response is that of a call.
+  if (auto* planned = planned_current_step(); planned && (branch_number & cancel_branch) == 0 &&
+                                              (!answer.fault || is_refusal(answer.fault->kind)) &&
+                                              (working_.status == run::status::running || lacks_results(working_)))
+    planned->results.insert_or_assign(call_index(branch_number), answer);
   if (epoch == epoch_)
     open_->answered(branch_number, std::move(answer));
   else if (working_.is_workflow && !answer.fault && got_done_.at == current_position())

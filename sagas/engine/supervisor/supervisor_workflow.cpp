@@ -10,7 +10,9 @@
 #include "sagas/engine/core.hpp"
 #include "sagas/engine/dead_letter.hpp"
 #include "sagas/engine/supervisor/supervisor.hpp"
+#include "sagas/engine/workflow/compensation.hpp"
 #include "sagas/engine/workflow/plan.hpp"
+#include "sagas/engine/workflow/replay.hpp"
 
 namespace bv::sagas {
 namespace {
@@ -31,12 +33,6 @@ bool is_temporary_failure(error_kind kind) {
   return kind == error_kind::unavailable || kind == error_kind::overloaded || kind == error_kind::timeout;
 }
 
-run::state without_current_step(run::state state) {
-  state.steps.pop_back();
-  state.history.pop_back();
-  return state;
-}
-
 }  // namespace
 
 /// Before latest_ replaces working_. The session stays only if all that it has seen and proposed is committed.
@@ -44,19 +40,23 @@ void supervisor::leave_workflow_state() {
   const bool continued = latest_.iteration != working_.iteration;
   if (continued || latest_.status != run::status::running || !pending_.empty() || resuming_ || proposal_)
     session_.reset();
-  if (continued) {
-    definition_ = nullptr;
-    engine_->measured.continuations.add();
-  }
+  if (continued && latest_.restarts == working_.restarts) engine_->measured.continuations.add();
   if (open_ && latest_.status == working_.status) got_done_ = {current_position(), open_->done()};
-  // The step has returned its timeout. The function does not wait for the calls that are still in flight.
+  // The step has returned its timeout, or a signal or the time has won its race. The function does not wait for the calls that are still in flight.
   const bool still_running = latest_.status == run::status::running && working_.status == run::status::running;
-  if (under_way_ > 0 && still_running && latest_.current > working_.current) {
-    under_way_ = 0;
-    abandoned_before_ = epoch_ + 1;
-  }
+  if (under_way_ > 0 && still_running && latest_.current > working_.current) abandon_calls();
   resuming_ = false;
   proposal_.reset();
+}
+
+void supervisor::abandon_calls() {
+  under_way_ = 0;
+  abandoned_before_ = ++epoch_;
+}
+
+supervisor::planned_step* supervisor::planned_current_step() {
+  const bool is_current = planned_ && planned_->iteration == working_.iteration && planned_->step == working_.current;
+  return is_current ? planned_.get() : nullptr;
 }
 
 bool supervisor::open_workflow_step() {
@@ -72,19 +72,30 @@ bool supervisor::open_workflow_step() {
     return false;
   }
   for (const auto& one : branches) {
+    if (one.asked.to == call::target::code && !load_definition()) return false;
     const bool to_service = one.asked.to == call::target::service || one.asked.to == call::target::http;
     if (!to_service || one.asked.fault || engine_->services.contains(one.asked.name)) continue;
     give_up(unknown_service(one.asked, error_kind::internal));
     return false;
   }
   planned_options_ = options_of_step(working_);
+  for (auto& one : branches)
+    if (!planned_options_.acts.empty() && is_compensation(one) && (one.number & cancel_branch) == 0)
+      one.tolerated = &planned_options_.acts.front().tolerated;
   open_.emplace(std::move(branches), planned_options_);
   return true;
 }
 
 void supervisor::resume() {
   if (proposal_) return flush();
-  if (resuming_ || flushing_ || services_.now() < resume_at_ || !load_definition()) return;
+  if (resuming_ || flushing_ || services_.now() < resume_at_) return;
+  // With large payloads, the outcomes and the next plan would not fit into one command.
+  if (settings().payload_size_bytes_max > 0 && !pending_.empty() &&
+      stored_size_bytes(pending_.back().outcomes) > saga_settings().step_size_bytes_max())
+    return flush();
+  if (const auto found = find_definition(); !found)
+    return working_.status == run::status::compensating && working_.replans ? keep_stored_compensations(found.error())
+                                                                            : give_up(found.error());
   resuming_ = true;
   if (!definition_->function->is_remote() || services_.all_committed()) return run_function();
   services_.when_committed([this, epoch = epoch_] {
@@ -107,12 +118,15 @@ void supervisor::run_function() {
   };
   const auto title = [this] { return "the function of saga " + std::string(self_.id()); };
   const auto called = runtime::run_user_code(title, [&]() -> result<void> {
-    if (!session_) {
+    const bool compensates = working_.status == run::status::compensating;
+    if (!session_ || compensates) {
       session_ = definition_->function->open(self_, input_);
       if (!working_.history.empty()) engine_->measured.replays.add();
     }
     if (working_.replans)
-      session_->resume(without_current_step(working_), std::move(done));
+      session_->resume(before_current_step(working_), std::move(done));
+    else if (compensates)
+      session_->plan_compensation(before_current_step(working_), known_outcomes(working_), std::move(done));
     else
       session_->resume(working_, std::move(done));
     return {};
@@ -123,7 +137,7 @@ void supervisor::run_function() {
 
 void supervisor::on_decided(result<workflow_decision> decision) {
   resuming_ = false;
-  auto proposal = std::move(decision).and_then(to_proposal);
+  auto proposal = decision ? proposal_for(*std::move(decision)) : failure(std::move(decision).error());
   if (proposal) {
     resume_failures_ = 0;
     proposal_ = *std::move(proposal);
@@ -133,9 +147,58 @@ void supervisor::on_decided(result<workflow_decision> decision) {
   const auto& cause = proposal.error();
   if (is_temporary_failure(cause.kind)) return retry_function(cause);
   if (flushing_) return;  // the function is run again after that advance
+  if (working_.status == run::status::compensating && working_.replans) return keep_stored_compensations(cause);
   engine_->notes({runtime::note_level::error, "a workflow's function failed: " + describe(cause), self_.text(),
                   latest_.trace, latest_.correlation, true});
   give_up(cause);
+}
+
+/// Also sets update_.
+result<run::proposal> supervisor::proposal_for(workflow_decision decision) {
+  BV_ASSIGN(update_, take_update(decision));
+  auto* const step = std::get_if<step_request>(&decision);
+  if (step && !step->retry && !step->calls.empty() && !working_.point_of_no_return_passed)
+    step->retry = settings().workflow_retry;
+  BV_ASSIGN(auto proposal, to_proposal(std::move(decision), settings()));
+  if (working_.status == run::status::compensating) {
+    update_.reset();
+    return merge_compensations(working_, proposal);
+  }
+  // After a redrive, a rejected call is sent again, and its earlier response no longer counts.
+  if (working_.replans) planned_.reset();
+  const auto* next = std::get_if<run::plan_step>(&proposal);
+  if (next && !working_.replans && std::ranges::any_of(next->plan.compensations, &run::stored_call::needs_result))
+    planned_ = std::make_unique<planned_step>(planned_step{working_.iteration, working_.current});
+  return proposal;
+}
+
+/// A redriven compensation does not depend on the function, which only gets the chance to correct it.
+void supervisor::keep_stored_compensations(const error& cause) {
+  engine_->notes(
+      {runtime::note_level::warning,
+       "a redriven run repeats its stored compensation, because its function cannot be replayed: " + describe(cause),
+       self_.text(), latest_.trace, latest_.correlation});
+  const auto& plan = working_.history[working_.current].plan;
+  update_.reset();
+  proposal_ = run::plan_compensation{plan.compensations, plan.accepted_codes};
+  flush();
+}
+
+/// Journals the results that the compensations of the current step were lacking.
+void supervisor::record_results() {
+  if (flushing_) return;
+  auto outcomes = working_.history[working_.current].outcomes;
+  outcomes.resize(std::max(outcomes.size(), working_.history[working_.current].plan.calls.size()), unknown_outcome());
+  for (auto& [number, answer] : open_->done()) {
+    auto& outcome = outcomes[call_index(number)];
+    outcome = to_outcome(std::move(answer), working_.steps[working_.current].name);
+    // A child that exists reports its end as a member, and needs no response to its cancellation.
+    if ((number & cancel_branch) != 0) outcome.rejected = true;
+  }
+  if (const auto fits = check_outcomes_size(stored_size_bytes(outcomes)); !fits) return give_up(fits.error());
+  update_.reset();
+  proposal_ = run::await_sagas{{}, std::move(outcomes)};
+  flush();
 }
 
 /// Only the first failure in a row is journaled and logged.
@@ -149,6 +212,7 @@ void supervisor::retry_function(const error& cause) {
   engine_->notes({runtime::note_level::warning,
                   "a workflow's function cannot be run and is retried: " + describe(cause), self_.text(), latest_.trace,
                   latest_.correlation});
+  update_.reset();
   proposal_ = run::report_delay{to_fault(cause, {})};
   flush();
 }
@@ -178,7 +242,7 @@ std::vector<run::outcome> supervisor::outcomes_so_far(const run::fault& of_other
     if (answer && (!answer->fault || keeps_rejections))
       outcomes[one.number] = to_outcome(*std::move(answer), working_.steps[working_.current].name);
   }
-  if (stored_size_bytes(outcomes) > workflow_step_size_bytes_max) outcomes.clear();
+  if (stored_size_bytes(outcomes) > settings().step_size_bytes_max()) outcomes.clear();
   return outcomes;
 }
 
@@ -209,6 +273,7 @@ void supervisor::await_sagas() {
     return;
   auto outcomes = storable_outcomes();
   if (!outcomes) return give_up(outcomes.error());
+  update_.reset();
   proposal_ = run::await_sagas{open_->waiting(), *std::move(outcomes)};
   flush();
 }

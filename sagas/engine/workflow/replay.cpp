@@ -1,10 +1,14 @@
 #include "sagas/engine/workflow/replay.hpp"
 
 #include <algorithm>
+#include <cmath>
+#include <utility>
 
 #include "base/hash.hpp"
 #include "base/schema/valid_text.hpp"
+#include "base/sha256.hpp"
 #include "sagas/engine/core.hpp"
+#include "sagas/engine/http/http_call.hpp"
 #include "sagas/engine/workflow/plan.hpp"
 
 namespace bv::sagas {
@@ -22,7 +26,8 @@ std::string signature_of_call(const call& asked) {
     case call::target::entity: return labelled(asked.name + "/" + asked.id);
     case call::target::service:
     case call::target::http: return labelled(asked.name);
-    case call::target::saga: return "start " + saga_id(asked.name, asked.id);
+    case call::target::code: return "code " + asked.name;
+    case call::target::saga: return (asked.child.waits ? "start " : "only start ") + saga_id(asked.name, asked.id);
     case call::target::saga_end: return "end of " + saga_id(asked.name, asked.id);
     case call::target::saga_cancel: return "cancel " + saga_id(asked.name, asked.id);
     case call::target::query: return "query " + asked.name;
@@ -35,7 +40,10 @@ std::string full_signature(const step_request& step) {
   if (!step.callback.empty()) return "callback " + step.callback;
   std::string text;
   for (const auto& asked : step.calls) text += (text.empty() ? "" : ", ") + signature_of_call(asked);
-  for (const auto& signal : step.signals) text += (text.empty() ? "wait for " : ", ") + signal;
+  const std::size_t calls_size = text.size();
+  for (const auto& signal : step.signals)
+    text += (text.empty() ? "wait for " : text.size() == calls_size ? ", wait for " : ", ") + signal;
+  if (step.race) return "race " + text;
   if (!text.empty()) return text;
   if (step.until != timestamp{}) return "sleep";
   return step.point_of_no_return ? "point of no return" : "no calls";
@@ -60,6 +68,14 @@ std::string default_name_of(const step_request& step) {
   return name;
 }
 
+run::state before_current_step(run::state state) {
+  state.steps.resize(state.current);
+  state.history.resize(state.current);
+  state.status = run::status::running;
+  state.replans = true;
+  return state;
+}
+
 result<const run::step_record*> replay::next(const run::state& state, const step_request& step) {
   if (position_ >= state.history.size()) return nullptr;
   const auto& record = state.history[position_];
@@ -68,6 +84,10 @@ result<const run::step_record*> replay::next(const run::state& state, const step
   if (signature != record.plan.signature || step.calls.size() != record.plan.calls.size())
     return failure(divergence(position_, record.plan, "requests '" + signature + "'", step.source));
   ++position_;
+  random_draws_ = 0;
+  update_.responses.clear();  // they were stored with this step
+  if (!record.plan.signals.empty() && !record.outcomes.empty() && !record.outcomes.back().name.empty())
+    last_request_ = record.outcomes.back().request.value_or("");
   return &record;
 }
 
@@ -78,6 +98,47 @@ result<void> replay::finish(const run::state& state, const std::string& source) 
 
 timestamp replay::now(const run::state& state) const {
   return workflow_time(state, std::min(position_, state.steps.size()));
+}
+
+void replay::set_attribute(std::string name, std::string value) {
+  std::erase_if(update_.attributes, [&](const run::attribute& earlier) { return earlier.name == name; });
+  update_.attributes.push_back({std::move(name), std::move(value)});
+}
+
+void replay::admit(run::participant participant) {
+  std::erase_if(update_.participants,
+                [&](const run::participant& earlier) { return earlier.user == participant.user; });
+  update_.participants.push_back(std::move(participant));
+}
+
+void replay::respond(run::response response) {
+  if (!response.request.empty()) update_.responses.push_back(std::move(response));
+}
+
+bool replay::patched(const run::state& state, const std::string& name) {
+  const auto [answer, is_first_use] = patches_.emplace(name, false);
+  if (!is_first_use) return answer->second;
+  const auto stored = std::ranges::find(state.patches, name, &run::patch::name);
+  if (stored != state.patches.end()) return answer->second = stored->step <= position_;
+  if (position_ < state.history.size() || state.replans) return false;
+  update_.patches.push_back(name);
+  return answer->second = true;
+}
+
+/// Depends on the position, so that a value drawn by newer code does not change those after the next step.
+std::string replay::next_random_bytes(const entity_key& run, const run::state& state) {
+  return sha256(run.text() + "/" + std::to_string(state.iteration) + "/" +
+                std::to_string(state.iteration_started_at.ns) + "/" + std::to_string(position_) + "/" +
+                std::to_string(random_draws_++));
+}
+
+std::string replay::uuid(const entity_key& run, const run::state& state) {
+  return http_idempotency_key({}, next_random_bytes(run, state));
+}
+
+double replay::random(const entity_key& run, const run::state& state) {
+  constexpr int mantissa_bits = 53;
+  return std::ldexp(static_cast<double>(hash64(next_random_bytes(run, state)) >> (64 - mantissa_bits)), -mantissa_bits);
 }
 
 }  // namespace bv::sagas

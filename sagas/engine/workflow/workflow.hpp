@@ -25,7 +25,7 @@ inline constexpr std::size_t workflow_steps_max = 1000;
 inline constexpr std::size_t published_size_bytes_max = std::size_t{16} << 10;  ///< a status, or a signal's result
 inline constexpr std::size_t attributes_max = 16, attribute_value_size_bytes_max = 200;
 inline constexpr std::size_t participants_max = 16, patches_max = 100;
-/// Responses between two steps, and separately those that a run's state keeps for senders that ask again.
+/// Responses between two steps.
 inline constexpr std::size_t responses_max = 100, responses_size_bytes_max = std::size_t{64} << 10;
 
 /// For one attempt of a code step that has neither an attempt timeout nor a heartbeat timeout.

@@ -119,9 +119,10 @@ TEST_CASE("workflow: a decision that cannot be stored parks the run") {
   CHECK(ending_of_decision(step_request{.calls = {command("bike", "\xff", "take")}}) == "parked saga_step_invalid");
   CHECK(ending_of_decision(step_request{.calls = std::vector(calls_per_step_max + 1, take)}) ==
         "parked saga_step_too_wide");
-  CHECK(ending_of_decision(step_request{.calls = {command("bike", "b1", bytes(workflow_step_size_bytes_max, 'x'))}}) ==
+  CHECK(ending_of_decision(
+            step_request{.calls = {command("bike", "b1", bytes(saga_settings().step_size_bytes_max(), 'x'))}}) ==
         "parked saga_step_too_large");
-  CHECK(ending_of_decision(workflow_result{std::string(workflow_output_size_bytes_max + 1, '1')}) ==
+  CHECK(ending_of_decision(workflow_result{std::string(saga_settings().response_size_bytes_max() + 1, '1')}) ==
         "parked saga_output_invalid");
   CHECK(ending_of_decision(workflow_rejection{"sold_out", "\xff"}) == "compensated sold_out");
   CHECK(ending_of_decision(workflow_rejection{"", "no code"}) == "parked handler_failed");

@@ -34,6 +34,17 @@ bool has_options(lua_State* in, int index, std::initializer_list<std::string_vie
   return true;
 }
 
+std::int64_t count_option(lua_State* in, int index, const char* name, std::int64_t count_min, std::int64_t count_max) {
+  const int type = lua_getfield(in, index, name);
+  int is_integer = 0;
+  const auto count = type == LUA_TNUMBER ? lua_tointegerx(in, -1, &is_integer) : 0;
+  if (type != LUA_TNIL && (is_integer == 0 || count < count_min || count > count_max))
+    raise_misuse(in, "`" + std::string(name) + "` must be an integer from " + std::to_string(count_min) + " to " +
+                         std::to_string(count_max));
+  lua_pop(in, 1);
+  return count;
+}
+
 std::size_t list_argument(lua_State* in, int index, std::string_view what) {
   index = lua_absindex(in, index);
   lua_Integer count = 0, last_position = 0;
@@ -59,6 +70,18 @@ std::string signal_argument(lua_State* in, int index) {
   if (lua_type(in, index) != LUA_TSTRING || !is_signal_name(text_at(in, index)))
     raise_misuse(in, std::string(signal_name_rule));
   return std::string(text_at(in, index));
+}
+
+std::vector<std::string> signals_argument(lua_State* in, int index) {
+  if (!lua_istable(in, index)) return {signal_argument(in, index)};
+  std::vector<std::string> signals(list_argument(in, index, "the signals"));
+  lua_Integer position = 0;
+  for (auto& signal : signals) {
+    lua_rawgeti(in, index, ++position);
+    signal = signal_argument(in, -1);
+    lua_pop(in, 1);
+  }
+  return signals;
 }
 
 std::string payload_argument(lua_State* in, int index) {

@@ -1,9 +1,11 @@
 // Reads the arguments of the functions that sagas call. A mistake raises `script_failed`, which parks the run.
 #pragma once
 
+#include <cstdint>
 #include <initializer_list>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "base/time.hpp"
 
@@ -20,6 +22,9 @@ std::string_view string_argument(lua_State* in, int index, std::string_view usag
 /// a key that is not in `known`.
 bool has_options(lua_State* in, int index, std::initializer_list<std::string_view> known, std::string_view function);
 
+/// An integer within these bounds from the table of options at `index`; 0 if it is absent.
+std::int64_t count_option(lua_State* in, int index, const char* name, std::int64_t count_min, std::int64_t count_max);
+
 /// The length of the table at `index`, which must be a list without gaps or named fields.
 std::size_t list_argument(lua_State* in, int index, std::string_view what);
 
@@ -28,6 +33,8 @@ inline constexpr std::string_view signal_name_rule =
 
 /// The name of a signal at `index`.
 std::string signal_argument(lua_State* in, int index);
+/// One name, or a list of them.
+std::vector<std::string> signals_argument(lua_State* in, int index);
 bool is_signal_name(std::string_view name);
 
 /// A signal's payload: a string as it is, nil as an empty string, and any other value as JSON.

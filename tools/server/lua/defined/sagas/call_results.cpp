@@ -78,4 +78,32 @@ void push_call_fault(lua_State* in, const built_call& call, const sagas::run::ou
   if (call.target == sagas::call::target::http) set_response_fields(in, outcome.body);
 }
 
+void push_payload(lua_State* in, const bytes& payload) {
+  const auto first = payload.find_first_not_of(" \t\r\n");
+  const bool is_table = first != bytes::npos && (payload[first] == '{' || payload[first] == '[');
+  if (!is_table || !decode_json(in, payload)) push_text(in, payload);
+}
+
+void push_race_result(lua_State* in, const built_call& call, const std::vector<sagas::run::outcome>& outcomes) {
+  const auto& end = outcomes.back();
+  lua_createtable(in, 0, 3);
+  if (const auto winner = static_cast<lua_Integer>(end.version); winner > 0) {
+    lua_pushinteger(in, winner);
+    lua_setfield(in, -2, "call");
+    push_call_result(in, call, outcomes.at(end.version - 1));
+    lua_setfield(in, -2, "result");
+  } else if (end.fault) {
+    push_call_fault(in, call, outcomes.front().fault ? outcomes.front() : end);
+    lua_setfield(in, -2, "fault");
+  } else if (end.name.empty()) {
+    lua_pushboolean(in, 1);
+    lua_setfield(in, -2, "timed_out");
+  } else {
+    set_text_field(in, "signal", end.name);
+    push_payload(in, end.body);
+    lua_setfield(in, -2, "payload");
+    if (end.request) set_text_field(in, "request", *end.request);
+  }
+}
+
 }  // namespace bv::repl

@@ -12,6 +12,7 @@
 #include "tools/server/lua/defined/core/contract_writer.hpp"
 #include "tools/server/lua/defined/sagas/arguments.hpp"
 #include "tools/server/lua/defined/sagas/http_request.hpp"
+#include "tools/server/lua/defined/sagas/start_options.hpp"
 #include "tools/server/lua/interpreter/convert.hpp"
 #include "tools/server/lua/interpreter/sandbox/functions.hpp"
 #include "tools/server/lua/interpreter/sandbox/machine.hpp"
@@ -31,8 +32,12 @@ struct call_strings {
 };
 constexpr int call_strings_count = 4;
 
+/// A start has these user values after them. Each is a string or nil.
+constexpr int owner_value = 5, signal_value = 6, payload_value = 7;
+
 void push_call(lua_State* in, const built_call& call, const call_strings& strings) {
-  *static_cast<built_call*>(lua_newuserdatauv(in, sizeof(built_call), call_strings_count)) = call;
+  const int values = call.target == call_target::saga ? payload_value : call_strings_count;
+  *static_cast<built_call*>(lua_newuserdatauv(in, sizeof(built_call), values)) = call;
   luaL_setmetatable(in, call_metatable);
   int position = 0;
   for (const auto text : {strings.name, strings.id, strings.body, strings.label}) {
@@ -112,8 +117,25 @@ void build_child(lua_State* in, const call_targets& targets) {
   constexpr std::string_view usage = R"(to_saga("SAGA", "ID", {FIELD = …}))";
   const auto saga = saga_arguments(in, targets, usage);
   if (!lua_isnoneornil(in, 3) && !lua_istable(in, 3)) raise_misuse(in, "write " + std::string(usage));
-  push_call(in, {.target = call_target::saga},
+  sagas::call options;
+  if (lua_gettop(in) >= 4) read_child_options(in, 4, options);
+  push_call(in, {.target = call_target::saga, .child = options.child},
             {saga.name, saga.id, lua_istable(in, 3) ? encode_json(in, 3, json_style::saga_input) : "{}"});
+  const auto store = [in](int position, std::string_view text) {
+    push_text(in, text);
+    lua_setiuservalue(in, -2, position);
+  };
+  if (options.owner) store(owner_value, *options.owner);
+  if (!options.signal) return;
+  store(signal_value, options.signal->name);
+  store(payload_value, options.signal->payload);
+}
+
+std::optional<std::string> start_value_at(lua_State* in, int index, int position) {
+  auto text = lua_getiuservalue(in, index, position) == LUA_TSTRING ? std::optional<std::string>(text_at(in, -1))
+                                                                    : std::nullopt;
+  lua_pop(in, 1);
+  return text;
 }
 
 /// A command to a run. Its result tells nothing, so the script gets `true`.
@@ -146,7 +168,7 @@ constexpr std::array<call_builder, 7> all_call_builders{{{"to", 3, build_command
                                                          {"http", 4, build_http},
                                                          {"query", 2, build_query, true},
                                                          {"state_of", 2, build_state, true},
-                                                         {"to_saga", 3, build_child},
+                                                         {"to_saga", 4, build_child},
                                                          {"signal_saga", 4, build_signal},
                                                          {"cancel_saga", 3, build_cancel}}};
 
@@ -196,6 +218,7 @@ sagas::call call_target_at(lua_State* in, int index) {
   const auto strings = call_strings_at(in, index);
   sagas::call call{built_call_at(in, index)->target, std::string(strings.name), std::string(strings.id), {}};
   call.label = strings.label;
+  call.child = built_call_at(in, index)->child;
   return call;
 }
 
@@ -212,7 +235,12 @@ result<sagas::call> call_at(lua_State* in, int index) {
   } else {
     call.body = body;
   }
-  call.body_is_json = built.target == call_target::saga;
+  if (built.target == call_target::saga) {
+    call.body_is_json = true;
+    call.owner = start_value_at(in, index, owner_value);
+    if (auto signal = start_value_at(in, index, signal_value))
+      call.signal = {*std::move(signal), start_value_at(in, index, payload_value).value_or("")};
+  }
   if (sagas::http_request request; built.target == call_target::http && decode(body, request))
     BV_TRY(sagas::check_request(request));
   return call;

@@ -7,6 +7,7 @@
 #include <set>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "base/schema/sagas/saga.hpp"
 #include "runtime/query.hpp"
@@ -42,6 +43,7 @@ struct built_call {
   const schema::query_contract* query = nullptr;
   std::uint16_t command = 0;
   bool has_result = true;
+  sagas::supervision child = {};
 };
 /// Null if the value at `index` is not a call.
 const built_call* built_call_at(lua_State* in, int index);
@@ -59,5 +61,9 @@ bool is_script_bug(const error& fault);
 void push_call_result(lua_State* in, const built_call& call, const sagas::run::outcome& outcome);
 /// Pushes `{code, message, kind}`, with the fields of an HTTP response if there is one.
 void push_call_fault(lua_State* in, const built_call& call, const sagas::run::outcome& outcome);
+/// Pushes a signal's payload: a JSON object or array as a table, and anything else as it is.
+void push_payload(lua_State* in, const bytes& payload);
+/// Pushes the table that run:race returns. `call` is the winner, or else the first.
+void push_race_result(lua_State* in, const built_call& call, const std::vector<sagas::run::outcome>& outcomes);
 
 }  // namespace bv::repl

@@ -8,6 +8,7 @@
 #include "tools/server/lua/defined/core/declared_values.hpp"
 #include "tools/server/lua/defined/sagas/arguments.hpp"
 #include "tools/server/lua/defined/sagas/lua_workflow.hpp"
+#include "tools/server/lua/defined/sagas/start_options.hpp"
 #include "tools/server/lua/defined/sagas/step_list.hpp"
 #include "tools/server/lua/defined/sagas/workflow_run.hpp"
 
@@ -15,18 +16,6 @@ namespace bv::repl {
 namespace {
 
 namespace json = boost::json;
-
-/// The third result of a function in `starts`.
-void read_start_options(lua_State* in, sagas::call& start) {
-  constexpr int index = 3;
-  if (!has_options(in, index, {"owner", "signal", "payload"}, "a start")) return;
-  if (lua_getfield(in, index, "owner") != LUA_TNIL)
-    start.owner = lua_toboolean(in, -1) == 0 ? "" : string_argument(in, -1, R"({owner = "USER"}, or false for none)");
-  const bool has_signal = lua_getfield(in, index, "signal") != LUA_TNIL;
-  const bool has_payload = lua_getfield(in, index, "payload") != LUA_TNIL;
-  if (has_payload && !has_signal) raise_misuse(in, "a start with a `payload` needs a `signal`");
-  if (has_signal) start.signal = {signal_argument(in, -2), payload_argument(in, lua_gettop(in))};
-}
 
 result<std::vector<sagas::call>> start_calls(const saga_script& script, const followed_event& trigger,
                                              const runtime::logged_event& event) {
@@ -41,7 +30,7 @@ result<std::vector<sagas::call>> start_calls(const saga_script& script, const fo
       raise_misuse(in, "a saga's trigger must return nothing, or an id and the input");
     calls.push_back(
         {sagas::call::target::saga, script.name, std::string(text_at(in, 1)), saga_input_at(in, 2, script)});
-    read_start_options(in, calls.back());
+    read_start_options(in, 3, calls.back());
   }));
   return calls;
 }
@@ -119,10 +108,10 @@ result<lua_saga> make_lua_saga(const actor_definition& what, const std::shared_p
   if (what.name.empty() || what.name.size() > name_size_max ||
       what.name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789_-") != what.name.npos)
     return bad_declaration("name", "a saga name must be up to 48 lowercase letters, digits, _ and -");
-  BV_TRY(only_known(
-      declared,
-      {"version", "dormant", "deadline", "input", "starts", "replay_history", "owner_signals", "run", "steps"},
-      "a saga"));
+  BV_TRY(only_known(declared,
+                    {"version", "dormant", "deadline", "input", "starts", "replay_history", "owner_signals",
+                     "owner_can_read", "users_can_start", "repeatable", "run", "steps"},
+                    "a saga"));
   const bool is_workflow = declared.contains("run");
   if (is_workflow && declared.contains("steps")) return bad_declaration("run", "a saga has either `run` or `steps`");
   if (is_workflow && text_in(declared, "run") != declared_function)
@@ -142,6 +131,10 @@ result<lua_saga> make_lua_saga(const actor_definition& what, const std::shared_p
   BV_ASSIGN(made.replays_history, flag_in(declared, "replay_history", ""));
   BV_ASSIGN(saga.dormant, flag_in(declared, "dormant", ""));
   BV_ASSIGN(saga.owner_signals, owner_signals_in(declared));
+  BV_ASSIGN(saga.owner_can_read, flag_in(declared, "owner_can_read", ""));
+  BV_ASSIGN(saga.users_can_start, flag_in(declared, "users_can_start", ""));
+  BV_ASSIGN(saga.repeatable, flag_in(declared, "repeatable", ""));
+  if (saga.repeatable && !is_workflow) return bad_declaration("repeatable", "only a saga with `run` can be repeatable");
   set_input_conversions(saga, script);
   if (!declared.contains("starts")) return made;
   BV_ASSIGN(const auto starts, table_in(declared, "starts", "a saga"));

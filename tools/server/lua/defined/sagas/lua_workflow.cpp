@@ -72,10 +72,10 @@ void keep_coroutine(lua_State* in, lua_Integer ticket) {
 
 class lua_workflow_session final : public sagas::workflow_session {
  public:
-  lua_workflow_session(std::shared_ptr<workflow_parts> parts, std::string_view run_id, sagas::saga_input input)
+  lua_workflow_session(std::shared_ptr<workflow_parts> parts, entity_key run, sagas::saga_input input)
       : parts_(std::move(parts)),
-        machine_(parts_->machines.at(hash64(run_id) % shared_machines_count)),
-        run_id_(run_id),
+        machine_(parts_->machines.at(hash64(run.id()) % shared_machines_count)),
+        run_(std::move(run)),
         input_(std::move(input)) {}
 
   /// A coroutine that cannot be dropped now is evicted later.
@@ -94,6 +94,13 @@ class lua_workflow_session final : public sagas::workflow_session {
     done(*std::move(decision));
   }
 
+  void plan_compensation(const sagas::run::state& before, const std::vector<sagas::run::outcome>& outcomes,
+                         sagas::decision_handler done) override {
+    auto decision = decide_alone(before, &outcomes);
+    if (!decision) decision.error().kind = error_kind::internal;
+    done(std::move(decision));
+  }
+
  private:
   /// Nothing if the machine is busy, or if the function lacked memory that other runs may hold.
   std::optional<result<sagas::workflow_decision>> decide_on_shared_machine(const sagas::run::state& state) {
@@ -105,7 +112,7 @@ class lua_workflow_session final : public sagas::workflow_session {
     if (!machine_.lua) return std::nullopt;
     const bool is_suspended = machine_.tickets.contains(ticket_);
     if (!is_suspended) progress_ = {};
-    workflow_context context{*parts_->script, run_id_, state, progress_};
+    workflow_context context{*parts_->script, run_, state, progress_};
     const auto ran = functions.run_on(*machine_.lua, [&](lua_State* in) {
       if (is_suspended) {
         lua_rawgetp(in, LUA_REGISTRYINDEX, &coroutines_key);
@@ -129,9 +136,10 @@ class lua_workflow_session final : public sagas::workflow_session {
   }
 
   /// Replays on a pooled machine. A suspended coroutine of this run stays valid, and catches up when it is resumed.
-  result<sagas::workflow_decision> decide_alone(const sagas::run::state& state) {
+  result<sagas::workflow_decision> decide_alone(const sagas::run::state& state,
+                                                const std::vector<sagas::run::outcome>* compensated = nullptr) {
     workflow_progress progress;
-    workflow_context context{*parts_->script, run_id_, state, progress};
+    workflow_context context{*parts_->script, run_, state, progress, compensated};
     BV_TRY(parts_->script->functions->run([&](lua_State* in) {
       push_new_coroutine(in);
       execute(in, context);
@@ -178,7 +186,7 @@ class lua_workflow_session final : public sagas::workflow_session {
 
   const std::shared_ptr<workflow_parts> parts_;
   shared_machine& machine_;
-  const std::string run_id_;
+  const entity_key run_;
   const sagas::saga_input input_;
   workflow_progress progress_;  ///< of the suspended coroutine
   lua_Integer ticket_ = 0;      ///< of that coroutine; 0: none
@@ -190,7 +198,7 @@ class lua_workflow final : public sagas::workflow {
   explicit lua_workflow(std::shared_ptr<workflow_parts> parts) : parts_(std::move(parts)) {}
 
   std::unique_ptr<sagas::workflow_session> open(const entity_key& run, sagas::saga_input input) const override {
-    return std::make_unique<lua_workflow_session>(parts_, run.id(), std::move(input));
+    return std::make_unique<lua_workflow_session>(parts_, run, std::move(input));
   }
 
  private:

@@ -4,6 +4,7 @@
 #include <string>
 
 #include "base/schema/contract_files.hpp"
+#include "sagas/engine/saga_settings.hpp"
 #include "tools/server/lua/defined/core/pure_functions.hpp"
 #include "tools/server/lua/defined/sagas/calls.hpp"
 
@@ -21,7 +22,7 @@ struct saga_script {
 
 /// The table at `index` as the input of a run. Raises what is wrong with it.
 inline std::string saga_input_at(lua_State* in, int index, const saga_script& script) {
-  constexpr std::size_t input_bytes_max = 262'144;  // the saga contract's
+  constexpr auto input_bytes_max = sagas::configurable_payload_size_bytes_max;  // the engine checks the node's limit
   auto input = json_text_at(in, index, *script.input, "a saga's input");
   if (input.size() > input_bytes_max)
     raise_invalid(in, "too_long", "a saga's input must not exceed " + std::to_string(input_bytes_max) + " bytes");

@@ -8,6 +8,7 @@
 #include "base/schema/nearest.hpp"
 #include "tools/server/lua/defined/sagas/arguments.hpp"
 #include "tools/server/lua/defined/sagas/step_options.hpp"
+#include "tools/server/lua/defined/sagas/workflow_updates.hpp"
 #include "tools/server/lua/interpreter/sandbox/functions.hpp"
 #include "tools/server/lua/interpreter/values/json_codec.hpp"
 #include "tools/server/lua/interpreter/values/values.hpp"
@@ -19,13 +20,6 @@ const char workflow_context_key = 0;  ///< its address, in the registry
 const char workflow_run_key = 0;      ///< likewise: the object `run`
 const char* const run_metatable = "the object `run`";
 const char* const continuation_metatable = "the result of run:continue_with()";
-
-workflow_context& context_of(lua_State* in) {
-  lua_rawgetp(in, LUA_REGISTRYINDEX, &workflow_context_key);
-  auto* context = static_cast<workflow_context*>(lua_touserdata(in, -1));
-  lua_pop(in, 1);
-  return *context;
-}
 
 std::string unreturned_continuation(const workflow_context& context) {
   return "the result of run:continue_with() at " +
@@ -53,9 +47,11 @@ constexpr int suspended = -1;
 
 /// One use of a method that is a step.
 struct step_attempt {
-  explicit step_attempt(lua_State* in) : context(context_of(in)), line(current_line(in)) {
+  explicit step_attempt(lua_State* in) : context(workflow_context_of(in)), line(current_line(in)) {
     if (context.progress.continuation) raise_misuse(in, unreturned_continuation(context));
-    if (lua_isyieldable(in) == 0) raise_misuse(in, "a step cannot be taken in a function that string.gsub calls");
+    if (lua_isyieldable(in) == 0)
+      raise_misuse(in,
+                   "a step cannot be taken in a function that string.gsub calls, or in one that builds a compensation");
     renew_budget(in, context.progress);
     request.source = context.script.functions->source_at(static_cast<std::size_t>(line));
   }
@@ -65,13 +61,16 @@ struct step_attempt {
 
   /// Options are not part of a step's signature, so a replay does not read them.
   void read_options(lua_State* in, std::string_view method, bool takes_list) {
-    if (is_new()) read_step_options(in, {method, takes_list, context.progress.past_point_of_no_return}, request);
+    if (is_new())
+      read_step_options(in, {method, takes_list, context.progress.past_point_of_no_return, context.compensated},
+                        request);
   }
 
   /// The stored step that `request` repeats. Otherwise records the decision and returns null.
   const sagas::run::step_record* stored() {
     auto found = context.progress.replay.next(context.state, request);
     if (found && *found) return *found;
+    request.update = context.progress.replay.update();
     context.decision = found ? result<sagas::workflow_decision>(std::move(request)) : failure(found.error());
     return nullptr;
   }
@@ -122,33 +121,53 @@ int run_call(lua_State* in) {
   return 2;
 }
 
-/// run:all(calls, options)
-int run_all(lua_State* in) {
-  step_attempt step(in);
-  const auto count = static_cast<lua_Integer>(list_argument(in, 2, "the first argument of run:all"));
+/// Adds the list of calls at index 2, and returns its length.
+lua_Integer add_calls(lua_State* in, step_attempt& step, const std::string& method) {
+  const auto count = static_cast<lua_Integer>(list_argument(in, 2, "the first argument of " + method));
   if (count > static_cast<lua_Integer>(sagas::calls_per_step_max))
-    raise_misuse(in, "run:all takes at most " + std::to_string(sagas::calls_per_step_max) + " calls");
+    raise_misuse(in, method + " takes at most " + std::to_string(sagas::calls_per_step_max) + " calls");
   for (lua_Integer position = 1; position <= count; ++position) {
     lua_rawgeti(in, 2, position);
     add_call(in, lua_gettop(in), step);
     lua_pop(in, 1);
   }
-  lua_createtable(in, static_cast<int>(count), 0);
-  if (count == 0) return 1;
-  const int results = lua_gettop(in);
-  step.read_options(in, "run:all", true);
+  return count;
+}
+
+built_call listed_call(lua_State* in, lua_Integer position) {
+  lua_rawgeti(in, 2, position);
+  const auto call = *built_call_at(in, -1);
+  lua_pop(in, 1);
+  return call;
+}
+
+/// run:all(calls, options) and run:try_all(calls, options). The lists have false where nil would end them.
+template <bool ReturnsFaults>
+int run_all(lua_State* in) {
+  const auto* const method = ReturnsFaults ? "run:try_all" : "run:all";
+  constexpr int lists = ReturnsFaults ? 2 : 1;
+  step_attempt step(in);
+  const auto count = add_calls(in, step, method);
+  const int results = lua_gettop(in) + 1, faults = results + 1;
+  for (int list = 0; list < lists; ++list) lua_createtable(in, static_cast<int>(count), 0);
+  if (count == 0) return lists;
+  step.request.returns_faults = ReturnsFaults;
+  step.read_options(in, method, true);
   const auto* record = step.stored();
   if (!record) return suspended;
   for (lua_Integer position = 1; position <= count; ++position) {
     const auto& outcome = record->outcomes.at(static_cast<std::size_t>(position - 1));
-    if (outcome.fault) return step.reject(*outcome.fault);
-    lua_rawgeti(in, 2, position);
-    push_call_result(in, *built_call_at(in, -1), outcome);
-    if (lua_isnil(in, -1)) lua_pushboolean(in, 0);  // nil would end the list
+    if (outcome.fault && !ReturnsFaults) return step.reject(*outcome.fault);
+    outcome.fault ? lua_pushnil(in) : push_call_result(in, listed_call(in, position), outcome);
+    if (lua_isnil(in, -1)) lua_pushboolean(in, 0);
     lua_rawseti(in, results, position);
-    lua_settop(in, results);
+    if (ReturnsFaults) {
+      outcome.fault ? push_call_fault(in, listed_call(in, position), outcome) : lua_pushboolean(in, 0);
+      lua_rawseti(in, faults, position);
+    }
+    lua_settop(in, results + lists - 1);
   }
-  return 1;
+  return lists;
 }
 
 /// The instant at `index`, or the end of the duration there. Never 0, which means no limit.
@@ -159,17 +178,28 @@ timestamp end_argument(lua_State* in, int index, timestamp now) {
   return std::max(*end, timestamp{1});
 }
 
+/// run:race(calls, options)
+int run_race(lua_State* in) {
+  step_attempt step(in);
+  step.request.race = true;
+  if (add_calls(in, step, "run:race") == 0)
+    raise_misuse(in, "run:race needs at least one call; use run:wait for signals");
+  step.read_options(in, "run:race", true);
+  if (lua_istable(in, 3) && lua_getfield(in, 3, "signals") != LUA_TNIL)
+    step.request.signals = signals_argument(in, lua_gettop(in));
+  if (lua_istable(in, 3) && lua_getfield(in, 3, "timeout") != LUA_TNIL)
+    step.request.until = end_argument(in, lua_gettop(in), step.now());
+  const auto* record = step.stored();
+  if (!record) return suspended;
+  const auto winner = static_cast<lua_Integer>(record->outcomes.back().version);
+  push_race_result(in, listed_call(in, std::max<lua_Integer>(winner, 1)), record->outcomes);
+  return 1;
+}
+
 /// run:wait(signal or signals, timeout)
 int run_wait(lua_State* in) {
   step_attempt step(in);
-  auto& signals = step.request.signals;
-  if (!lua_istable(in, 2)) signals.push_back(signal_argument(in, 2));
-  const auto count = lua_istable(in, 2) ? list_argument(in, 2, "the signals") : 0;
-  for (std::size_t position = 1; position <= count; ++position) {
-    lua_rawgeti(in, 2, static_cast<lua_Integer>(position));
-    signals.push_back(signal_argument(in, -1));
-    lua_pop(in, 1);
-  }
+  const auto& signals = step.request.signals = signals_argument(in, 2);
   if (signals.empty()) raise_misuse(in, "run:wait needs at least one signal; use run:sleep to wait only for a time");
   if (!lua_isnil(in, 3)) step.request.until = end_argument(in, 3, step.now());
   const auto* record = step.stored();
@@ -177,11 +207,10 @@ int run_wait(lua_State* in) {
   const auto& outcome = record->outcomes.at(0);
   outcome.name.empty() ? lua_pushnil(in) : push_text(in, outcome.name);
   if (outcome.name.empty()) return 1;
-  const auto first = outcome.body.find_first_not_of(" \t\r\n");
-  const bool is_table = first != bytes::npos && (outcome.body[first] == '{' || outcome.body[first] == '[');
-  if (!is_table || !decode_json(in, outcome.body)) push_text(in, outcome.body);
+  push_payload(in, outcome.body);
   push_text(in, outcome.body);
-  return 3;
+  if (outcome.request) push_text(in, *outcome.request);
+  return outcome.request ? 4 : 3;
 }
 
 /// run:sleep(duration) and run:sleep_until(instant)
@@ -212,15 +241,9 @@ int run_point_of_no_return(lua_State* in) {
   return 0;
 }
 
-int run_now(lua_State* in) {
-  const auto& context = context_of(in);
-  push_instant(in, context.progress.replay.now(context.state));
-  return 1;
-}
-
 /// run:continue_with(input)
 int run_continue_with(lua_State* in) {
-  auto& context = context_of(in);
+  auto& context = workflow_context_of(in);
   if (context.progress.continuation) raise_misuse(in, unreturned_continuation(context));
   context.progress.continuation = {saga_input_at(in, 2, context.script)};
   context.progress.continuation_line = current_line(in);
@@ -235,9 +258,19 @@ struct run_method {
   lua_CFunction function;
 };
 
-constexpr std::array<run_method, 10> run_methods{{{"call", 2, run_call<false>},
+constexpr std::array<run_method, 20> run_methods{{{"call", 2, run_call<false>},
                                                   {"try", 2, run_call<true>},
-                                                  {"all", 2, run_all},
+                                                  {"all", 2, run_all<false>},
+                                                  {"try_all", 2, run_all<true>},
+                                                  {"race", 2, run_race},
+                                                  {"publish", 1, run_publish},
+                                                  {"set_attributes", 1, run_set_attributes},
+                                                  {"admit", 2, run_admit},
+                                                  {"respond", 2, run_respond},
+                                                  {"reject_signal", 3, run_reject_signal},
+                                                  {"patched", 1, run_patched},
+                                                  {"uuid", 0, run_uuid},
+                                                  {"random", 0, run_random},
                                                   {"wait", 2, run_wait},
                                                   {"sleep", 1, run_sleep<false>},
                                                   {"sleep_until", 1, run_sleep<true>},
@@ -254,6 +287,7 @@ int call_run_method(lua_State* in, int /*status*/, lua_KContext /*unused*/) {
     raise_misuse(in, "write run:" + name() + "(…) with a colon, not run." + name() + "(…)");
   for (int extra = method.arguments_max + 2; extra <= lua_gettop(in); ++extra)
     if (!lua_isnil(in, extra)) raise_misuse(in, "run:" + name() + " has too many arguments");
+  workflow_context_of(in).arguments = lua_gettop(in);
   lua_settop(in, method.arguments_max + 1);
   const int results = method.function(in);
   if (results != suspended) return results;
@@ -275,10 +309,10 @@ int call_run_method(lua_State* in, int /*status*/, lua_KContext /*unused*/) {
 int run_field(lua_State* in) {
   lua_pushvalue(in, 2);
   if (lua_rawget(in, lua_upvalueindex(1)) != LUA_TNIL) return 1;
-  const auto& context = context_of(in);
+  const auto& context = workflow_context_of(in);
   const auto name = lua_type(in, 2) == LUA_TSTRING ? text_at(in, 2) : "?";
   if (name == "id")
-    push_text(in, context.run_id);
+    push_text(in, context.run.id());
   else if (name == "iteration")
     lua_pushinteger(in, static_cast<lua_Integer>(context.state.iteration));
   else if (name == "owner")
@@ -322,6 +356,13 @@ void set_workflow_context(lua_State* in, workflow_context& context) {
   lua_rawsetp(in, LUA_REGISTRYINDEX, &workflow_context_key);
 }
 
+workflow_context& workflow_context_of(lua_State* in) {
+  lua_rawgetp(in, LUA_REGISTRYINDEX, &workflow_context_key);
+  auto* context = static_cast<workflow_context*>(lua_touserdata(in, -1));
+  lua_pop(in, 1);
+  return *context;
+}
+
 void push_workflow_run(lua_State* in) { lua_rawgetp(in, LUA_REGISTRYINDEX, &workflow_run_key); }
 
 result<sagas::workflow_decision> decision_for_return(lua_State* in, workflow_context& context, int line) {
@@ -330,15 +371,17 @@ result<sagas::workflow_decision> decision_for_return(lua_State* in, workflow_con
     raise_misuse(in, unreturned_continuation(context));
   const auto end_line = static_cast<std::size_t>(progress.continuation ? progress.continuation_line : line);
   BV_TRY(progress.replay.finish(context.state, context.script.functions->source_at(end_line)));
-  if (progress.continuation) return *std::move(progress.continuation);
-  return sagas::workflow_result{lua_isnil(in, -1) ? std::string() : encode_json(in, -1)};
+  const auto& update = progress.replay.update();
+  if (progress.continuation) return sagas::workflow_continuation{std::move(progress.continuation->input), update};
+  return sagas::workflow_result{lua_isnil(in, -1) ? std::string() : encode_json(in, -1), update};
 }
 
 result<sagas::workflow_decision> decision_for_rejection(workflow_context& context, error rejection, int line) {
   BV_TRY(context.progress.replay.finish(context.state,
                                         context.script.functions->source_at(static_cast<std::size_t>(line))));
   for (auto* text : {&rejection.code, &rejection.message}) make_tellable(*text);
-  return sagas::workflow_rejection{std::move(rejection.code), std::move(rejection.message)};
+  return sagas::workflow_rejection{std::move(rejection.code), std::move(rejection.message),
+                                   context.progress.replay.update()};
 }
 
 }  // namespace bv::repl

@@ -27,9 +27,11 @@ struct workflow_progress {
 /// What the methods of `run` work on while a coroutine executes.
 struct workflow_context {
   const saga_script& script;
-  std::string_view run_id;
+  const entity_key& run;
   const sagas::run::state& state;
   workflow_progress& progress;
+  const std::vector<sagas::run::outcome>* compensated = nullptr;  ///< see workflow_session::plan_compensation()
+  int arguments = 0;  ///< of the method that is being called, including `run` and explicit nils
   /// Why the coroutine has suspended itself.
   std::optional<result<sagas::workflow_decision>> decision = {};
 };
@@ -39,6 +41,8 @@ void open_workflow_run(lua_State* in);
 
 /// `context` must live while any coroutine of this machine executes.
 void set_workflow_context(lua_State* in, workflow_context& context);
+
+workflow_context& workflow_context_of(lua_State* in);
 
 void push_workflow_run(lua_State* in);
 

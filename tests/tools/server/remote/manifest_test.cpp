@@ -19,6 +19,7 @@
 #include "tests/roots.hpp"
 #include "tools/server/remote/contract_file.hpp"
 #include "tools/server/remote/view_query.hpp"
+#include "tools/server/remote/workflow_response.hpp"
 
 namespace bv::remote {
 namespace {
@@ -225,6 +226,47 @@ TEST_CASE("remote saga: a bug parks the run, an invalid value rejects the call, 
     handler.resume();
     handler.respond_with_body(body);
     CHECK(handler.decision.error().kind == error_kind::unavailable);
+  }
+}
+
+TEST_CASE("remote saga: invalid options and updates park the run") {
+  declared_handler handler;
+  for (const auto* bug :
+       {R"("step":{"calls":[{"kind":"saga","saga":"purchase","id":"p2","onFailure":"ignore"}]})",
+        R"("step":{"calls":[{"kind":"saga","saga":"purchase","id":"p2","onParentEnd":"stop"}]})",
+        R"("step":{"calls":[{"kind":"fromResult"}]})",
+        R"("step":{"calls":[{"kind":"code","name":"a"}],"retryDelayMs":2,"retryDelayMaxMs":1})",
+        R"("returned":{},"update":{"status":"{"})", R"("returned":{},"update":{"attributes":{"a":1}})"}) {
+    CAPTURE(bug);
+    CHECK(handler.decide(bug).error().code == "handler_answer_invalid");
+  }
+}
+
+TEST_CASE("remote saga: the end of a code step selects what the engine does next") {
+  const auto read = [](const std::string& members) {
+    return read_execution(schema::json_tape::parse(R"({"id":1,)" + members + "}").value().root());
+  };
+  CHECK(read(R"("ended":{"result":"[1]"})").value().progress.result == "[1]");
+  CHECK(!read(R"("running":{"elapsedMs":5,"heartbeats":0})").value().progress.has_ended);
+  struct failure_case {
+    std::string members, code;
+    error_kind kind;
+  };
+  for (const auto& expected : std::vector<failure_case>{
+           {R"("rejected":{"code":"declined"})", "declined", error_kind::conflict},
+           {R"("rejected":{"code":"locked","forNow":true})", "locked", error_kind::unavailable},
+           {R"("threw":"Error")", "code_failed", error_kind::unavailable},
+           {R"("unknown":true)", "code_lost", error_kind::unavailable},
+           {R"("busy":true)", "handler_busy", error_kind::overloaded},
+           {R"("failed":"TypeError")", "saga_diverged", error_kind::internal},
+           {R"("ended":{"result":"[1"})", "handler_answer_invalid", error_kind::internal},
+           {R"("rejected":{"code":"declined","kind":"timeout"})", "handler_answer_invalid", error_kind::internal},
+           {R"("busy":false)", "handler_answer_invalid", error_kind::internal}}) {
+    CAPTURE(expected.members);
+    const auto report = read(expected.members);
+    REQUIRE(!report);
+    CHECK(report.error().code == expected.code);
+    CHECK(report.error().kind == expected.kind);
   }
 }
 

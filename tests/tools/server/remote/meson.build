@@ -8,6 +8,11 @@ foreach script : ['../../../e2e/remote_test.py', '../../../e2e/remote_faults_tes
   test('e2e ' + fs.stem(script), python, args: files(script), suite: ['e2e', 'bare'],
     depends: [bv, remote_modules], timeout: 300, env: remote_environment)
 endforeach
+remote_workflows = {'depends': [bv, remote_modules], 'timeout': 300, 'env': remote_environment}
+test('e2e remote_workflows_test', python, args: [files('../../../e2e/remote_workflows_test.py'), 'features_test', 'protocol_test'],
+  suite: ['e2e', 'bare'], kwargs: remote_workflows)
+test('e2e remote_workflows_rounds', python, args: files('../../../e2e/remote_workflows_test.py'), suite: ['e2e', 'rounds', 'long-rounds'],
+  kwargs: remote_workflows)
 
 if not has_all_apps
   subdir_done()

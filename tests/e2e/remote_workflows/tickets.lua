@@ -1,0 +1,7 @@
+aggregate("ticket", {
+  state = {},
+  commands = {issue = {}},
+  events = {issued = {}},
+  decide = function() return {"issued"} end,
+  evolve = function() end,
+})

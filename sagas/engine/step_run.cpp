@@ -16,7 +16,8 @@ bool had_no_effect(const error& fault) { return is_refusal(fault.kind) || runtim
 
 /// Such a call has not failed. Neither a retry nor a compensation would be right.
 bool parks_run(const error& fault) {
-  return fault.kind == error_kind::internal && (fault.code == payload_too_large_code || fault.code == "saga_diverged");
+  return fault.kind == error_kind::internal &&
+         (fault.code == payload_too_large_code || fault.code == "saga_diverged" || fault.code == "code_result_invalid");
 }
 
 run::fault fault_of_call(const error& cause, const std::string& step_name) {

@@ -69,7 +69,8 @@ schema_sources += files(
   'json/json_write.cpp', 'json/made_ids.cpp',
   'restricted/personal.cpp', 'restricted/redaction.cpp',
   'tables/event_table.cpp',
-  'openapi/openapi.cpp', 'openapi/openapi_fixed.cpp', 'openapi/openapi_inspection.cpp', 'openapi/openapi_types.cpp',
+  'openapi/openapi.cpp', 'openapi/openapi_fixed.cpp', 'openapi/openapi_inspection.cpp', 'openapi/openapi_runs.cpp',
+  'openapi/openapi_types.cpp',
 )
 schema_lib = static_library('schema', base_sources, schema_sources, contracts_made, include_directories: root_inc,
   dependencies: [capnp_dep, fmt_dep, re2_dep, boost_dep, xxhash_dep, dependency('libcrypto')])

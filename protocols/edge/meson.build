@@ -11,7 +11,7 @@ http_sources += files(
   'door/throttle.cpp', 'door/weigh.cpp',
   'redaction/redactor.cpp', 'redaction/retraction_index.cpp',
   'indexes/index_table.cpp',
-  'receipts/saga_end.cpp', 'sagas/owner_signals.cpp',
+  'receipts/saga_end.cpp', 'sagas/run_access.cpp', 'sagas/run_commands.cpp', 'sagas/run_summary.cpp',
   'shares/bulkhead.cpp', 'shares/shares.cpp',
   'spans/request_span.cpp', 'spans/span_exchange.cpp',
   'policy/owner_scopes.cpp',

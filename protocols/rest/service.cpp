@@ -9,6 +9,7 @@
 #include "protocols/rest/inspection_endpoints.hpp"
 #include "protocols/rest/log_endpoints.hpp"
 #include "protocols/rest/read_model_endpoints.hpp"
+#include "protocols/rest/run_endpoints.hpp"
 #include "protocols/rest/state_endpoint.hpp"
 
 namespace bv::rest {
@@ -57,12 +58,14 @@ service::service(const edge::environment& around) : around_(around) {}
 service::~service() = default;
 
 result<void> service::serve(edge::door& in) {
-  parts_ = std::make_unique<parts>(in, *around_.http, around_.config.of<http::settings>().bounds);
+  const auto bounds = around_.config.of<http::settings>().bounds;
+  parts_ = std::make_unique<parts>(in, *around_.http, bounds);
   auto& routes = around_.http->routes;
   BV_TRY(parts_->add_routes_of_contracts(routes));
   BV_TRY(parts_->add_common_routes(routes));
   BV_TRY(routes.add(method::get, "/api/bv/region", make_region_endpoint(parts_->around, around_.region_report)));
   BV_TRY(add_read_model_routes(routes, parts_->around));
+  BV_TRY(add_run_routes(routes, parts_->around, bounds.stream_buffer_bytes_max));
   BV_TRY(add_inspection_routes(routes, parts_->around));
   return add_documents(routes, in.contracts(), in.queries(),
                        {.version = around_.version, .users_by_header = in.callers().believes()});

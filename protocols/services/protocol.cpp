@@ -19,7 +19,7 @@ error unknown_callback() { return {error_kind::not_found, "saga_callback_unknown
 /// A sender retries after 429, but takes 409 for final.
 error as_response(error rejection) {
   if (rejection.code == "saga_callback_unknown") return unknown_callback();
-  if (rejection.code != "saga_too_many_signals") return rejection;
+  if (rejection.code != "saga_too_many_signals" || rejection.kind == error_kind::overloaded) return rejection;
   return {error_kind::overloaded, rejection.code, rejection.message, {}, 1000};
 }
 

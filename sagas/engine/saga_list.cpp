@@ -1,8 +1,11 @@
-// Sagas, newest first. One row a saga, found through two indices:
+// Sagas, newest first. One row a saga, found through three indices:
 //
 //   r/<tenant>/<id>                          the row
 //   a/<tenant>/<newest first><id>            → id, all
 //   s/<tenant>/<status>/<newest first><id>   → id, those at one status; the parked ones are the dead letters
+//   t/<tenant>/<term>/<newest first><id>     → id, those with one parent, attribute or reader; the term is a hash
+//
+// All indices have the same order, so a query with several filters skips ahead in each of them.
 //
 // Progress within a status is not in it: a saga's own state tells that, and the list stays cheap to keep.
 
@@ -12,7 +15,9 @@
 #include <optional>
 #include <string>
 #include <utility>
+#include <vector>
 
+#include "base/hash.hpp"
 #include "base/hex.hpp"
 #include "base/schema/sagas/saga.hpp"
 #include "base/schema/sagas/saga_list.hpp"
@@ -29,6 +34,8 @@ using view_handle = std::shared_ptr<const runtime::projection_view>;
 
 /// Rows that one request looks at, at most; a page that hits it is short and names where to go on.
 constexpr std::size_t rows_per_request_max = 2'000;
+/// Index entries that are read at a time if few of them may match.
+constexpr std::size_t sparse_batch_size = 256;
 constexpr std::size_t time_size_bytes = 8;
 
 bytes key_in(char table, std::string_view tenant) {
@@ -38,6 +45,27 @@ bytes key_in(char table, std::string_view tenant) {
 bytes row_key(std::string_view tenant, std::string_view id) { return key_in('r', tenant).append(id); }
 bytes status_prefix(std::string_view tenant, run::status status) {
   return key_in('s', tenant).append(to_string(status)).append("/");
+}
+
+enum class term_kind : char { parent = 'p', attribute = 'a', reader = 'r' };
+
+/// Two texts may have the same term, so a query also compares the row.
+std::string index_term(term_kind kind, std::string_view text) {
+  return static_cast<char>(kind) + to_hex(hash128(text));
+}
+
+std::string attribute_text(const run::attribute& attribute) { return attribute.name + "=" + attribute.value; }
+
+/// Sorted. Most runs have none.
+std::vector<std::string> index_terms(const saga_row& row) {
+  std::vector<std::string> terms;
+  if (row.parent) terms.push_back(index_term(term_kind::parent, *row.parent));
+  for (const auto& attribute : row.attributes)
+    terms.push_back(index_term(term_kind::attribute, attribute_text(attribute)));
+  for (const auto& reader : row.readers) terms.push_back(index_term(term_kind::reader, reader));
+  std::ranges::sort(terms);
+  terms.erase(std::ranges::unique(terms).begin(), terms.end());
+  return terms;
 }
 
 /// `<table>/<parts>/<newest first><id>`. The complement of the time, most significant byte first, sorts the newest first.
@@ -65,11 +93,34 @@ void blame(saga_row& row, const run::fault& fault) {
   row.code = fault.code;
   row.message = fault.message;
 }
-bool tell(saga_row& row, const run::started& fact) {
+void begin_run(saga_row& row, const run::started& fact) {
   row.definition = fact.definition;
   row.version = fact.version;
-  row.started_at = fact.at;
+  if (fact.parent || fact.follower) row.parent = fact.parent ? *fact.parent : fact.follower->saga;
+  if (fact.owner_can_read && fact.owner) row.readers.push_back(*fact.owner);
   move_to(row, run::status::running, fact.at);
+}
+bool tell(saga_row& row, const run::started& fact) {
+  row.started_at = fact.at;
+  begin_run(row, fact);
+  return true;
+}
+/// The run keeps its place in the list.
+bool tell(saga_row& row, const run::restarted& fact) {
+  ++row.restarts;
+  blame(row, {});
+  row.attributes.clear();
+  row.readers.clear();
+  begin_run(row, fact.start);
+  return true;
+}
+bool tell(saga_row& row, const run::attributes_changed& fact) {
+  row.attributes = fact.attributes;
+  return true;
+}
+bool tell(saga_row& row, const run::participant_added& fact) {
+  if (std::ranges::count(row.readers, fact.participant.user) > 0) return false;
+  row.readers.push_back(fact.participant.user);
   return true;
 }
 bool tell(saga_row& row, const run::compensation_began& fact) {
@@ -96,12 +147,13 @@ bool tell(saga_row& row, const run::continued& fact) {
 class saga_list_projection final : public runtime::projection {
  public:
   std::string name() const override { return "saga_list"; }
-  std::uint32_t revision() const override { return 1; }
+  std::uint32_t revision() const override { return 2; }
   runtime::event_order order() const override { return runtime::event_order::per_entity; }
   /// Most events of a saga are steps. Every read model of the node would have to pass over them.
   std::vector<runtime::event_interest> interests() const override {
     return {runtime::interest_in<run::contract, run::started, run::compensation_began, run::completed, run::compensated,
-                                 run::parked, run::redriven, run::discarded, run::continued>()};
+                                 run::parked, run::redriven, run::discarded, run::continued, run::restarted,
+                                 run::attributes_changed, run::participant_added>()};
   }
 
   result<void> apply(const runtime::logged_event& logged, runtime::projection_rows& rows) const override {
@@ -114,6 +166,7 @@ class saga_list_projection final : public runtime::projection {
     const bool stored = edited->existed;
     if (!stored) row.id = logged.entity.id();
     const auto before = row.status;
+    const auto terms_before = index_terms(row);
     if (!std::visit([&](const auto& fact) { return tell(row, fact); }, happened)) return {};
     if (!stored && !std::holds_alternative<run::started>(happened))
       return failure(error_kind::internal, "projection_gap", "an event of a saga came before it was started",
@@ -124,6 +177,12 @@ class saga_list_projection final : public runtime::projection {
       if (stored) rows.remove(bytes(saga_index_key('s', {tenant, to_string(before)}, row).view()));
       rows.insert(saga_index_key('s', {tenant, to_string(row.status)}, row).view(), row.id);
     }
+    const auto terms = index_terms(row);
+    for (const auto& term : terms_before)
+      if (!std::ranges::binary_search(terms, term)) rows.remove(bytes(saga_index_key('t', {tenant, term}, row).view()));
+    for (const auto& term : terms)
+      if (!std::ranges::binary_search(terms_before, term))
+        rows.insert(saga_index_key('t', {tenant, term}, row).view(), row.id);
     rows.put_decoded(key.view(), edited);
     return {};
   }
@@ -139,86 +198,165 @@ result<bytes> from_cursor(std::string_view text) {
   return place;
 }
 
-struct page_wish {
-  bytes prefix;  ///< ends with a slash
-  std::optional<std::string> definition;
-  std::uint32_t limit;
-  std::optional<std::string> cursor;
+/// A run must match all that are set.
+struct run_filter {
+  run::status status = run::status::unstarted;
+  std::optional<std::string> definition = {}, parent = {}, reader = {};
+  std::vector<std::string> attributes = {};  ///< NAME=VALUE
+
+  [[nodiscard]] bool matches(const saga_row& row) const {
+    const auto has_attribute = [&](const std::string& text) {
+      return std::ranges::count(row.attributes, text, attribute_text) > 0;
+    };
+    return (status == run::status::unstarted || row.status == status) &&
+           (!definition || row.definition == *definition) && (!parent || row.parent == parent) &&
+           (!reader || std::ranges::count(row.readers, *reader) > 0) && std::ranges::all_of(attributes, has_attribute);
+  }
+
+  /// Of the indices that have every matching run. Each ends with a slash.
+  [[nodiscard]] std::vector<bytes> index_prefixes(std::string_view tenant) const {
+    std::vector<bytes> prefixes;
+    const auto add = [&](term_kind kind, std::string_view text) {
+      prefixes.push_back(key_in('t', tenant).append(index_term(kind, text)).append("/"));
+    };
+    if (parent) add(term_kind::parent, *parent);
+    if (reader) add(term_kind::reader, *reader);
+    for (const auto& text : attributes) add(term_kind::attribute, text);
+    if (status != run::status::unstarted) prefixes.push_back(status_prefix(tenant, status));
+    if (prefixes.empty()) prefixes.push_back(key_in('a', tenant));
+    return prefixes;
+  }
 };
 
-result<saga_page> page_of(const runtime::projection_view& view, std::string_view tenant, const page_wish& wish) {
-  auto from = wish.prefix;
-  if (wish.cursor && !wish.cursor->empty()) {
-    BV_ASSIGN(const auto after, from_cursor(*wish.cursor));
-    from += after + '\0';
+/// Reads one index in batches. A place is a key without the prefix: the time, then the run's ID.
+class saga_index_reader {
+ public:
+  saga_index_reader(const runtime::projection_view& view, bytes prefix, std::size_t batch_size)
+      : view_(&view), prefix_(std::move(prefix)), batch_size_(batch_size) {}
+
+  /// Empty if there is none. `place` must not decrease from call to call.
+  result<bytes> first_after(const bytes& place) {
+    if (!is_exhausted_ && (batch_.empty() || batch_.back() <= place)) {
+      batch_.clear();
+      auto until = prefix_;
+      until.back() = '/' + 1;
+      BV_TRY(view_->scan(prefix_ + place + '\0', until, false, [&](bytes_view key, bytes_view) {
+        batch_.emplace_back(key.substr(prefix_.size()));
+        return batch_.size() < batch_size_;
+      }));
+      is_exhausted_ = batch_.size() < batch_size_;
+    }
+    const auto found = std::ranges::upper_bound(batch_, place);
+    return found == batch_.end() ? bytes() : *found;
   }
-  auto until = wish.prefix;
-  until.back() = '/' + 1;
-  // One more than could be needed, so that a full last page knows that it is the last.
-  const auto wanted = wish.definition ? rows_per_request_max + 1 : wish.limit + std::size_t{1};
-  std::vector<std::pair<bytes, bytes>> found;
-  BV_TRY(view.scan(from, until, false, [&](bytes_view key, bytes_view id) {
-    found.emplace_back(key.substr(wish.prefix.size()), id);
-    return found.size() < wanted;
-  }));
+
+ private:
+  const runtime::projection_view* view_;
+  bytes prefix_;
+  std::size_t batch_size_;
+  std::vector<bytes> batch_;
+  bool is_exhausted_ = false;
+};
+
+/// The first place after `place` at which a run can be in all of the indices. Empty if there is none.
+result<bytes> next_candidate(std::vector<saga_index_reader>& indices, const bytes& place) {
+  bytes candidate;
+  for (auto& index : indices) {
+    BV_ASSIGN(auto next, index.first_after(place));
+    if (next.empty()) return next;
+    if (next > candidate) candidate = std::move(next);
+  }
+  return candidate;
+}
+
+result<saga_page> page_of(const runtime::projection_view& view, std::string_view tenant, const run_filter& filter,
+                          std::uint32_t limit, const std::optional<std::string>& cursor) {
+  for (const auto& text : filter.attributes)
+    if (text.find('=') == std::string::npos)
+      return failure(error_kind::invalid, "attribute_filter_invalid",
+                     "an attribute filter has the form NAME=VALUE, not '" + text + "'", "attribute");
+  bytes place;
+  if (cursor && !cursor->empty()) {
+    BV_ASSIGN(place, from_cursor(*cursor));
+  }
+  std::vector<saga_index_reader> indices;
+  // One more than a page, so that a full last page knows that it is the last.
+  const auto batch_size = std::max<std::size_t>(limit + 1, filter.definition ? sparse_batch_size : 0);
+  for (auto& prefix : filter.index_prefixes(tenant)) indices.emplace_back(view, std::move(prefix), batch_size);
 
   saga_page page;
-  for (std::size_t seen = 0; seen < found.size(); ++seen) {
-    if (page.items.size() == wish.limit || seen == rows_per_request_max) {
-      page.next_cursor = to_hex(found[seen - 1].first);
-      break;
-    }
-    BV_ASSIGN(const auto stored, view.get(row_key(tenant, found[seen].second)));
-    if (!stored) continue;  // the index was read a moment before the row
-    saga_row row;
-    BV_TRY(decode(*stored, row));
-    if (!wish.definition || row.definition == *wish.definition) page.items.push_back(std::move(row));
+  page.lag = view.status().events_behind;
+  for (std::size_t seen = 0;; ++seen) {
+    BV_ASSIGN(auto candidate, next_candidate(indices, place));
+    if (candidate.empty()) return page;
+    if (page.items.size() == limit || seen == rows_per_request_max) break;
+    place = std::move(candidate);
+    BV_ASSIGN(auto row, common::row_at<saga_row>(view, row_key(tenant, place.substr(time_size_bytes))));
+    if (!row || !filter.matches(*row)) continue;  // no row: the index was read a moment before it
+    row->readers.clear();
+    page.items.push_back(*std::move(row));
   }
+  page.next_cursor = to_hex(place);
   return page;
 }
 
-/// A query as a plain function from its parameters to what is wished for.
+template <class Query>
+result<bytes> operators_page(const runtime::projection_view& view, std::string_view tenant, const Query& query,
+                             run::status status) {
+  const run_filter filter{
+      .status = status, .definition = query.definition, .parent = query.parent, .attributes = query.attribute};
+  return page_of(view, tenant, filter, query.limit, query.cursor).map([](const auto& page) { return encode(page); });
+}
+
+result<bytes> list_response(const runtime::projection_view& view, std::string_view tenant,
+                            const saga_list::list_sagas& query, const runtime::asking&) {
+  return operators_page(view, tenant, query, query.status);
+}
+
+result<bytes> list_response(const runtime::projection_view& view, std::string_view tenant,
+                            const saga_list::list_dead_letters& query, const runtime::asking&) {
+  return operators_page(view, tenant, query, run::status::parked);
+}
+
+result<bytes> list_response(const runtime::projection_view& view, std::string_view tenant,
+                            const saga_list::list_bv_runs& query, const runtime::asking& from) {
+  const run_filter filter{.status = query.status, .definition = query.definition, .reader = from.principal};
+  BV_ASSIGN(const auto found, page_of(view, tenant, filter, query.limit, query.cursor));
+  saga_list::bv_run_page page{.next_cursor = found.next_cursor};
+  for (const auto& row : found.items)
+    page.items.push_back({row.id, row.definition, row.status, row.started_at, row.updated_at});
+  return encode(page);
+}
+
 template <class Query>
 class list_query final : public runtime::query_handler {
  public:
-  using translation = page_wish (*)(const Query&, std::string_view tenant);
-  list_query(view_handle view, translation wished) : view_(std::move(view)), wished_(wished) {}
+  explicit list_query(view_handle view) : view_(std::move(view)) {}
 
   const schema::query_contract& contract() const override { return contract_of(Query{}); }
 
-  result<bytes> answer(bytes_view parameters, const runtime::asking&, std::string_view tenant) const override {
+  result<bytes> answer(bytes_view parameters, const runtime::asking& from, std::string_view tenant) const override {
     Query query;
     BV_TRY(decode(parameters, query));
     BV_TRY(validate(query));
-    BV_ASSIGN(auto page, page_of(*view_, tenant, wished_(query, tenant)));
-    page.lag = view_->status().events_behind;
-    return encode(page);
+    return list_response(*view_, tenant, query, from);
   }
 
  private:
   view_handle view_;
-  translation wished_;
 };
 
-page_wish wished(const saga_list::list_sagas& query, std::string_view tenant) {
-  const bool all = query.status == run::status::unstarted;
-  return {all ? key_in('a', tenant) : status_prefix(tenant, query.status), query.definition, query.limit, query.cursor};
-}
-
-page_wish wished_dead(const saga_list::list_dead_letters& query, std::string_view tenant) {
-  return {status_prefix(tenant, run::status::parked), query.definition, query.limit, query.cursor};
+template <class Query>
+std::unique_ptr<runtime::query_handler> make_saga_query(view_handle view) {
+  return std::make_unique<list_query<Query>>(std::move(view));
 }
 
 }  // namespace
 
 domain_view saga_view() {
   return {std::make_shared<saga_list_projection>(),
-          {[](view_handle view) -> std::unique_ptr<runtime::query_handler> {
-             return std::make_unique<list_query<saga_list::list_sagas>>(std::move(view), wished);
-           },
-           [](view_handle view) -> std::unique_ptr<runtime::query_handler> {
-             return std::make_unique<list_query<saga_list::list_dead_letters>>(std::move(view), wished_dead);
-           }}};
+          {make_saga_query<saga_list::list_sagas>, make_saga_query<saga_list::list_dead_letters>,
+           make_saga_query<saga_list::list_bv_runs>}};
 }
 
 }  // namespace bv::sagas

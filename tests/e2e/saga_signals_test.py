@@ -1,5 +1,5 @@
 """A run's owner signals it on every protocol and in both auth modes, and operators start runs."""
-# covers: protocols/edge/sagas/owner_signals.cpp
+# covers: protocols/edge/sagas/run_commands.cpp
 import json
 import re
 import unittest

@@ -20,5 +20,8 @@ std::string_view fixed_paths();
 /// More of both: lists of entities, their past, trials and traces.
 std::string_view inspection_schemas();
 std::string_view inspection_paths();
+/// More of both, if the node has sagas: runs, for their users.
+std::string_view run_schemas();
+std::string_view run_paths();
 
 }  // namespace bv::schema

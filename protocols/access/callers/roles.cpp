@@ -32,7 +32,7 @@ result<role_book> role_book::make(edge::policy::vocabulary& known, const setting
   role_book made;
   made.scopes_by_role_ = {{"anybody", {}}, {"guest", {}}, {"customer", {}}, {"staff", {}}, {"admin", {"*:any"}}};
   made.docs_["customer:represent"] = {"Acts for customers."};
-  made.docs_[std::string(edge::saga_signal_scope)] = {"Sends signals to the user's own sagas."};
+  made.docs_[std::string(edge::saga_signal_scope)] = {"Starts, signals and reads the user's own runs of sagas."};
   made.docs_[std::string(schema::internal_fields_scope)] = {"Reads internal fields over RPC."};
   made.docs_[std::string(schema::secret_fields_scope)] = {"Reads secret fields, such as card tokens."};
   made.docs_[std::string(schema::retracted_fields_scope)] = {"Reads retracted fields, such as deleted messages."};

@@ -336,6 +336,18 @@ result<void> door::listen(const clearance& of, runtime::log_cursor after, const 
   return failure({error_kind::unavailable, "stopping", "the node is stopping", {}, streams_limit.retry_after_ms});
 }
 
+result<void> door::watch(const caller& who, const entity_key& entity, const hub::listener_maker& make) {
+  BV_ASSIGN(auto filter, event_filter::parse({}, entity.type_and_id(), contracts(), entity.tenant()));
+  return listen({std::move(filter), stream_claimant(who, parts_->guarded.each)}, ends_of(log().events), make);
+}
+
+void door::stored_history(const caller& who, const entity_key& entity, std::uint64_t after_version,
+                          std::size_t count_max, handler<std::vector<runtime::logged_event>> answer) {
+  parts_->room->read<std::vector<runtime::logged_event>>(
+      who, parts_->as_level_as(runtime::consistency::linearizable),
+      [=, p = parts_] { return p->source.events.history(entity, after_version, count_max); }, std::move(answer));
+}
+
 result<lease> door::hold_stream(const caller& who) const {
   return parts_->streams->hold(stream_claimant(who, parts_->guarded.each));
 }

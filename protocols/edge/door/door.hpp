@@ -158,6 +158,12 @@ class door {
   void stop();
 
  private:
+  friend class run_access;
+  /// As listen() and history(), without a check of permissions. The caller must not get the events.
+  result<void> watch(const caller& who, const entity_key& entity, const hub::listener_maker& make);
+  void stored_history(const caller& who, const entity_key& entity, std::uint64_t after_version, std::size_t count_max,
+                      handler<std::vector<runtime::logged_event>> answer);
+
   struct parts;
   std::shared_ptr<parts> parts_;
 };

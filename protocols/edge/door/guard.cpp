@@ -15,6 +15,7 @@
 #include "protocols/edge/receipts/saga_end.hpp"
 #include "protocols/edge/rights/open_views.hpp"
 #include "protocols/edge/rights/public_images.hpp"
+#include "protocols/edge/receipts/request_ids.hpp"
 #include "runtime/shard_of.hpp"
 
 namespace bv::edge {
@@ -217,7 +218,8 @@ void guard::parts::pass(const caller& who, runtime::command_request request, adm
   if (!take_place(who, let_in.what, request.entity, answer)) return;
   if (let_in.what.is_signal()) return send_signal(who, let_in.what, request, std::move(answer));
   if (const auto vetted = sign(who, let_in.what, request); !vetted) return answer(failure(vetted.error()));
-  if (signals_as_owner(who, let_in.what)) return send_owner_signal(who, request, let_in, answer);
+  if (is_checked_by_saga(who, let_in.what) || asks_for_response(let_in.what, request.command_id))
+    return send_to_run(who, request, let_in, answer);
   if (let_in.what.of->for_members())
     return send_hiding_version(who, std::move(request), std::move(let_in), std::move(answer));
   send(who, std::move(request), std::move(let_in), std::move(answer));
@@ -334,8 +336,9 @@ void guard::allow(const caller& who, const element& what, const entity_key& enti
 
 result<element> guard::prepare(const caller& who, runtime::command_request& request) const {
   BV_ASSIGN(const auto let_in, parts_->admit(who, request));
-  if (signals_as_owner(who, let_in.what))
-    return failure(error_kind::forbidden, "forbidden", "only operators can try a saga's 'receive' without sending it");
+  if (is_checked_by_saga(who, let_in.what))
+    return failure(error_kind::forbidden, "forbidden",
+                   "only operators can try a saga's '" + let_in.what.command->name + "' without sending it");
   BV_TRY(parts_->sign(who, let_in.what, request));
   return let_in.what;
 }

@@ -113,6 +113,7 @@ class guard {
   [[nodiscard]] const throttle* limits() const;
 
  private:
+  friend class run_access;
   struct parts;
   std::shared_ptr<parts> parts_;
 };

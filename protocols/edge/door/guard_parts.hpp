@@ -1,7 +1,7 @@
 #pragma once
 
-// The implementation of `guard`, shared by guard.cpp, guard_members.cpp, ../redaction/visibility.cpp and
-// ../sagas/owner_signals.cpp.
+// The implementation of `guard`, shared by guard.cpp, guard_members.cpp, guard_visibility.cpp and the files in
+// ../sagas.
 
 #include <deque>
 #include <utility>
@@ -103,9 +103,9 @@ struct guard::parts : std::enable_shared_from_this<parts> {
   [[nodiscard]] runtime::view_handler redacting(const caller& who, const schema::aggregate_contract& contract,
                                                 const entity_key& entity, runtime::view_handler answer) const;
 
-  /// For signals_as_owner().
-  void send_owner_signal(const caller& who, const runtime::command_request& request, const admission& let_in,
-                         const runtime::receipt_handler& answer);
+  /// For is_checked_by_saga() and asks_for_response().
+  void send_to_run(const caller& who, const runtime::command_request& request, const admission& let_in,
+                   const runtime::receipt_handler& answer);
 
   /// Takes a place in the entity's shard until `answer` is called, and audits how it ends. If there is none, it is called
   /// now, and the result is false.

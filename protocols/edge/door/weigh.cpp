@@ -70,7 +70,7 @@ ruling weigh(const policy::policies* rules, const policy::question& asked) {
 
 bool is_privileged(const caller& who, const element& what, const entity_key* entity) {
   if (who.acts_for_another()) return true;
-  if (what.is_signal() || signals_as_owner(who, what)) return false;
+  if (what.is_signal() || is_checked_by_saga(who, what)) return false;
   if (what.of && what.of->for_members()) return who.reach_of(what.scope) != reach::own;
   if (!what.of || !what.of->owned()) return what.everybodys() || what.command;
   if (entity && what.of->owned_by_id())

@@ -64,15 +64,16 @@ error not_yours(const caller& who, std::string_view scope, std::string_view enti
               schema::vocabulary::for_anybodys};
 }
 
-bool signals_as_owner(const caller& who, const element& what) {
-  if (!what.command || what.command->name != "receive" || what.of->name() != "saga") return false;
+bool is_checked_by_saga(const caller& who, const element& what) {
+  if (!what.command || what.of->name() != "saga") return false;
+  if (what.command->name != "receive" && what.command->name != "startRun") return false;
   const bool as_operator = who.is_operator() && who.reach_of(what.scope) != reach::none;
   return !as_operator && who.reach_of(saga_signal_scope) != reach::none;
 }
 
 result<verdict> authorize(const caller& who, const element& what, const entity_key* entity) {
   BV_TRY(check_tenant(who, what, entity));
-  if (signals_as_owner(who, what)) return verdict::granted;
+  if (is_checked_by_saga(who, what)) return verdict::granted;
   if (what.command) BV_TRY(check_sender(who, *what.of, *what.command));
   if (what.is == element::deed::resume && !who.is_operator())
     return failure(error_kind::forbidden, "forbidden",

@@ -57,11 +57,11 @@ enum class verdict : std::uint8_t {
   if_state_allows,  ///< a policy asks for the state
 };
 
-/// Lets a caller send signals to the runs of sagas that it owns.
+/// Lets a caller start, signal and read runs of sagas, as far as the saga allows that to this user.
 inline constexpr std::string_view saga_signal_scope = "saga:signal";
 
-/// Whether the request is a signal to a saga that the caller can send only as the run's owner. The saga checks that.
-bool signals_as_owner(const caller& who, const element& what);
+/// Whether the request starts or signals a run, from a caller that is no operator. The saga checks its permission.
+bool is_checked_by_saga(const caller& who, const element& what);
 
 /// What the contracts say of who may do what; weigh() adds the policies. `entity` is null where it is about none, or
 /// about all of the type. Errors: `other_tenant`, `scope_missing`, `not_yours`; `forbidden` for what `$Bv.sender` keeps

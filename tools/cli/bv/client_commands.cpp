@@ -143,6 +143,9 @@ void add_sagas(CLI::App& app, invocation& call) {
     if (!parked_only)
       list->add_option("--status", asked->status, "Filter by status")->check(CLI::IsMember(saga_statuses()));
     list->add_option("--definition", asked->definition, "Filter by saga definition, such as checkout");
+    list->add_option("--attribute", asked->attributes, "Filter by an attribute of the run, as NAME=VALUE; repeatable")
+        ->allow_extra_args(false);
+    list->add_option("--parent", asked->parent, "List only the children of this run");
     list->add_option("--count", asked->count_max, "Maximum number of results")->capture_default_str();
     return list;
   };

@@ -87,6 +87,8 @@ result<void> run_sagas(rpc::node_client& node, const sagas_options& what, const 
   json::object parameters;
   if (!what.status.empty()) parameters["status"] = what.status;
   if (!what.definition.empty()) parameters["definition"] = what.definition;
+  if (!what.attributes.empty()) parameters["attribute"] = json::array(what.attributes.begin(), what.attributes.end());
+  if (!what.parent.empty()) parameters["parent"] = what.parent;
   BV_ASSIGN(const auto rows,
             query_rows(node, what.parked_only ? "ListDeadLetters" : "ListSagas", parameters, what.count_max, how));
   print_rows(rows, how);

@@ -19,7 +19,9 @@ struct sagas_options {
   std::string status;      ///< empty: all
   std::string definition;  ///< checkout; empty: all
   std::size_t count_max = 20;
-  bool parked_only = false;  ///< dead letters
+  bool parked_only = false;                  ///< dead letters
+  std::vector<std::string> attributes = {};  ///< NAME=VALUE
+  std::string parent = {};                   ///< empty: any
 };
 
 /// `bv sagas` and `bv deadletters list`: newest first. Errors:

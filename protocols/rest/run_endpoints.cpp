@@ -125,7 +125,7 @@ result<void> serve_run_start(const run_context& context, const call& received) {
   const auto& answer = received.answer;
   BV_ASSIGN(const auto definition, received.asked.where.one("definition"));
   if (!definition || definition->empty())
-    return failure(error_kind::invalid, "bad_parameter", "name the saga, as in /api/bv/runs?definition=order",
+    return failure(error_kind::invalid, "bad_parameter", "name the saga, as in /api/bv/runs?definition=rental",
                    "definition");
   BV_ASSIGN(const auto chosen_id, received.asked.where.one("id"));
   BV_ASSIGN(auto command_id, http::command_id_of(received.asked, answer.who().principal()));

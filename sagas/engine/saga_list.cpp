@@ -105,11 +105,10 @@ bool tell(saga_row& row, const run::started& fact) {
   begin_run(row, fact);
   return true;
 }
-/// The run keeps its place in the list.
+/// The run keeps its attributes and its place in the list.
 bool tell(saga_row& row, const run::restarted& fact) {
   ++row.restarts;
   blame(row, {});
-  row.attributes.clear();
   row.readers.clear();
   begin_run(row, fact.start);
   return true;

@@ -94,8 +94,8 @@ class rejections_test(AccessCase):
         scopes = {one["scope"] for one in self.wishes}
         walked = set()
         for lacking in sorted(scopes):
-            # An operator with all the others, for everybody's.
-            others = token("boss", *(f"{one}:any" for one in scopes - {lacking}))
+            # An operator with all the others, for everybody's. With saga:signal, the saga decides in place of saga:manage.
+            others = token("boss", *(f"{one}:any" for one in scopes - {lacking, "saga:signal"}))
             for way, wish, code in self.walk([one for one in self.wishes if one["scope"] == lacking], others):
                 self.assertEqual(code, "scope_missing", (way, wish))
                 walked.add(way)

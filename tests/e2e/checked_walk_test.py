@@ -79,7 +79,8 @@ class checked_walk_test(unittest.TestCase):
 
     def test_without_its_scope_nothing_is_done_or_shown(self) -> None:
         scopes = {one["scope"] for one in self.wishes}
-        keys = {lacking: self.node.key("boss", "--role", "admin", *(f"--scope={one}:any" for one in scopes - {lacking}))
+        # With saga:signal, the saga decides in place of saga:manage.
+        keys = {lacking: self.node.key("boss", "--role", "admin", *(f"--scope={one}:any" for one in scopes - {lacking, "saga:signal"}))
                 for lacking in sorted(scopes - {"product:read"})}
         before = self.events()  # once for all scopes, because reading the whole log takes seconds
         for lacking, others in keys.items():

@@ -76,6 +76,9 @@ class manual_test(unittest.TestCase):
     def test_schedules(self) -> None:
         self.follow("docs/concepts/schedules.md")
 
+    def test_runs(self) -> None:
+        self.follow("docs/api/runs.md")
+
     def test_consistency_and_idempotency(self) -> None:
         self.start_sample_node()
         self.follow("docs/concepts/consistency.md")

@@ -9,7 +9,7 @@ debian_python = find_program('/usr/bin/python3')  # it has Debian's libraries, w
 # These need no application, so every build has them.
 bare_tests = ['ca_test', 'caf_gateway_test', 'changed_rules_test', 'cluster_restart_test', 'cluster_test', 'door_test', 'health_test', 'http_test',
   'listeners_test', 'lua_workflow_test', 'members_test', 'metrics_test', 'node_test', 'people_test', 'read_models_test', 'region_test', 'repl_test',
-  'retention_test', 's3_backup_test', 'saga_faults_test', 'saga_signals_test', 'schedules_test', 'services_test', 'tls_test',
+  'retention_test', 'runs_test', 's3_backup_test', 'saga_faults_test', 'saga_signals_test', 'schedules_test', 'services_test', 'tls_test',
   'trace_context_test', 'trace_propagation_test', 'lua_access_test', 'optional_fields_test',
   'upcasting_and_deletion_test', 'vault_test', 'websocket_test']
 # What some runs leave out: what only measures, what has one thread, what takes minutes to do the same many times, and what looks at answers alone, on ways
@@ -19,6 +19,7 @@ extra_suites = {'description_test': ['answers'], 'released_test': ['answers'], '
   'backup_cut_rounds': ['rounds'], 'manual_test': ['answers'], 'rest_guide_test': ['answers'], 'released_backups_test': ['answers'],
   'chaos_test': ['rounds', 'long-rounds'],
   'chaos_policy_test': ['rounds', 'long-rounds'],
+  'runs_test': 300,
   's3_backup_test': ['rounds'], 'region_test': ['rounds'],
   'region_follower_test': ['rounds', 'long-rounds'], 'region_operations_test': ['rounds', 'long-rounds'],
   'region_privacy_test': ['rounds', 'long-rounds'],

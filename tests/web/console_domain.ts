@@ -46,6 +46,16 @@ saga("parcel", {input = input, run = function(run, of)
   return {note = note}
 end})
 
+saga("leg", {input = {}, run = function(run) run:call(to("gate", "shut", {"pass", errand = "leg"})) end})
+
+saga("tour", {input = {}, run = function(run)
+  run:set_attributes({city = "<b>Oslo</b> & co"})
+  run:publish({stage = "on the road"})
+  run:call(to_saga("leg", run.id, {}, {restarts = 1, on_failure = "continue"}))
+  run:point_of_no_return()
+  run:call(to("gate", "shut", {"pass", errand = "tour"}))
+end})
+
 view("gate_list", {row = {id = "text"}, on = {["gate.jammed"] = function() error("it is jammed") end},
   queries = {list_gates = {ask = function(_, rows) return rows:page({"gate"}) end}}})
 `;

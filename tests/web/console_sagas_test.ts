@@ -134,3 +134,28 @@ test("a workflow's page shows its timeline and what it waits for, sends the sign
   assert.equal(download.suggestedFilename(), "parcel-p1.toml");
   assert.equal(readFileSync(await download.path(), "utf8"), (await api<{ scenario: string }>(node, "dev", "GET", "/api/bv/sagas/parcel-p1/scenario")).scenario);
 });
+
+test("a run shows its status, attributes and children, and is repaired from its page", async () => {
+  await api(node, "dev", "POST", "/api/bv/runs?definition=tour&id=1", {});
+  await comesTo("tour-1", "parked");
+  await api(node, "dev", "POST", "/api/bv/runs/tour-1/signals/hurry", {});
+  const page = await visit(node, "/console/sagas/leg-tour-1"), tree = page.locator(".run-tree");
+  await tree.getByRole("link", { name: "tour-1", exact: true }).click();
+  await page.getByText("on the road").first().waitFor();
+  await page.getByRole("definition").filter({ hasText: "hurry" }).waitFor();
+  await tree.getByText("1 restart").waitFor();
+  await press(page, "Children of leg-tour-1");
+  await tree.getByText("It has no children.").waitFor();
+  await judge(page, "console-saga-tree");
+
+  await page.getByRole("link", { name: "city=<b>Oslo</b> & co" }).click();
+  await row(page, "tour-1").waitFor();
+  assert.equal(await row(page, "leg-tour-1").count(), 0);
+  await page.getByRole("link", { name: "tour-1", exact: true }).click();
+  await press(page, "Supply a result");
+  await page.getByLabel("Reason").fill("went round");
+  await page.getByLabel("Call of the step").fill("1");
+  await judge(page, "console-supply");
+  await press(page, "Supply a result to 1 saga");
+  await comesTo("tour-1", "completed");
+});

@@ -65,6 +65,7 @@ class document {
     const route of_actor = actor_route("GET", contract, "");
     add_state(contract, of_actor, "actor_get_" + contract.name());
     add_history(contract);
+    if (contract.name() == "saga") add_all(paths_, json::parse(run_paths()).as_object());
     for (const auto& command : contract.commands()) {
       if (command.internal) continue;
       for (std::size_t i = 0; i < command.routes.size(); ++i)
@@ -124,7 +125,7 @@ class document {
         {"pattern", "^" + std::string(vocabulary::entity_id_pattern) + "$"}};
     auto schemas = json::parse(fixed_schemas()).as_object();
     schemas["Event"] = std::move(event);
-    add_all(schemas, json::parse(inspection_schemas()).as_object());
+    for (const auto more : {inspection_schemas(), run_schemas()}) add_all(schemas, json::parse(more).as_object());
     add_all(schemas, schemas_.take());
     components["schemas"] = std::move(schemas);
     components["securitySchemes"] = json::object{{scheme(), security_scheme()}};

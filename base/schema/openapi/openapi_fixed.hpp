@@ -20,7 +20,7 @@ std::string_view fixed_paths();
 /// More of both: lists of entities, their past, trials and traces.
 std::string_view inspection_schemas();
 std::string_view inspection_paths();
-/// More of both, if the node has sagas: runs, for their users.
+/// More of both: runs of sagas, for their users. A query adds its operation to one of the paths.
 std::string_view run_schemas();
 std::string_view run_paths();
 

@@ -9,8 +9,8 @@ std::string_view run_schemas() {
     "description": "What the users of a run may know of it.",
     "type": "object",
     "properties": {
-      "id": {"type": "string", "examples": ["order-o1"]},
-      "definition": {"type": "string", "examples": ["order"]},
+      "id": {"type": "string", "examples": ["rental-r1"]},
+      "definition": {"type": "string", "examples": ["rental"]},
       "status": {"type": "string", "enum": ["running", "compensating", "completed", "compensated", "cancelled", "parked", "discarded"]},
       "ended": {"type": "boolean"},
       "published": {"description": "The status that the workflow has last published."},
@@ -25,7 +25,7 @@ std::string_view run_schemas() {
   },
   "BvRunAccepted": {
     "type": "object",
-    "properties": {"id": {"type": "string", "description": "The run's ID.", "examples": ["order-o1"]}},
+    "properties": {"id": {"type": "string", "description": "The run's ID.", "examples": ["rental-r1"]}},
     "required": ["id"]
   }
 })json";
@@ -34,7 +34,7 @@ std::string_view run_schemas() {
 std::string_view run_paths() {
   return R"json({
   "/api/bv/runs": {"post": {
-    "operationId": "startBvRun", "tags": ["saga"], "summary": "Starts a run, with the caller as its owner.",
+    "operationId": "startBvRun", "tags": ["saga"], "x-scope": "saga:signal", "summary": "Starts a run, with the caller as its owner.",
     "description": "Users can start only the sagas that declare `users_can_start`. Operators can start any.",
     "parameters": [
       {"name": "definition", "in": "query", "required": true, "schema": {"type": "string", "minLength": 1, "maxLength": 64}, "description": "The saga's name."},
@@ -53,7 +53,7 @@ std::string_view run_paths() {
       "429": {"$ref": "#/components/responses/Overloaded"}, "503": {"$ref": "#/components/responses/Unavailable"}, "504": {"$ref": "#/components/responses/TimedOut"},
       "default": {"$ref": "#/components/responses/Failed"}}}},
   "/api/bv/runs/{id}": {"get": {
-    "operationId": "getBvRun", "tags": ["saga"], "summary": "The summary of a run.",
+    "operationId": "getBvRun", "tags": ["saga"], "x-scope": "saga:signal", "summary": "The summary of a run.",
     "description": "For its participants, for its owner if the saga declares `owner_can_read`, and with the scope `saga:read`. Other users get 404.",
     "parameters": [{"$ref": "#/components/parameters/EntityId"}, {"$ref": "#/components/parameters/IfNoneMatch"},
       {"name": "Prefer", "in": "header", "schema": {"type": "string"},
@@ -66,7 +66,7 @@ std::string_view run_paths() {
       "404": {"$ref": "#/components/responses/NotFound"}, "429": {"$ref": "#/components/responses/Overloaded"}, "503": {"$ref": "#/components/responses/Unavailable"},
       "default": {"$ref": "#/components/responses/Failed"}}}},
   "/api/bv/runs/{id}/stream": {"get": {
-    "operationId": "streamBvRun", "tags": ["saga"], "summary": "Server-sent events with the summary of a run, until it ends.",
+    "operationId": "streamBvRun", "tags": ["saga"], "x-scope": "saga:signal", "summary": "Server-sent events with the summary of a run, until it ends.",
     "parameters": [{"$ref": "#/components/parameters/EntityId"},
       {"name": "Prefer", "in": "header", "schema": {"type": "string"}, "description": "`wait=N`: the seconds to wait for the run to start; 5 by default, 20 at most."}],
     "responses": {
@@ -76,7 +76,7 @@ std::string_view run_paths() {
       "404": {"$ref": "#/components/responses/NotFound"}, "429": {"$ref": "#/components/responses/Overloaded"}, "503": {"$ref": "#/components/responses/Unavailable"},
       "default": {"$ref": "#/components/responses/Failed"}}}},
   "/api/bv/runs/{id}/signals/{name}": {"post": {
-    "operationId": "signalBvRun", "tags": ["saga"], "summary": "Sends a signal to a run, and can wait for the workflow's response.",
+    "operationId": "signalBvRun", "tags": ["saga"], "x-scope": "saga:signal", "summary": "Sends a signal to a run, and can wait for the workflow's response.",
     "description": "409 has the code with which the workflow rejected the signal, or `saga_no_response` if the run ended without responding. 504 `saga_response_timeout`: the signal was accepted; repeat the request with the same Idempotency-Key to wait again.",
     "parameters": [{"$ref": "#/components/parameters/EntityId"},
       {"name": "name", "in": "path", "required": true, "schema": {"type": "string", "minLength": 1, "maxLength": 64, "pattern": "^[A-Za-z0-9._-]+$"}},

@@ -12,10 +12,10 @@
 #include "protocols/edge/door/owners.hpp"
 #include "protocols/edge/door/sealed_node.hpp"
 #include "protocols/edge/receipts/own_ids.hpp"
+#include "protocols/edge/receipts/request_ids.hpp"
 #include "protocols/edge/receipts/saga_end.hpp"
 #include "protocols/edge/rights/open_views.hpp"
 #include "protocols/edge/rights/public_images.hpp"
-#include "protocols/edge/receipts/request_ids.hpp"
 #include "runtime/shard_of.hpp"
 
 namespace bv::edge {

@@ -22,6 +22,17 @@ aggregate("sequence", {
   evolve = function(state, event) state.last = event.n end,
 })
 
+saga("tally", {
+  input = {},
+  run = function(run)
+    run:wait("go")
+    for expected = 1, 250 do
+      local _, payload = run:wait("counted")
+      assert(payload.n == expected, "a signal is missing, doubled or out of order")
+    end
+  end,
+})
+
 saga("approval", {
   input = {},
   run = function(run)
@@ -65,6 +76,17 @@ class RecordsTest(KafkaCase):
         self.assertEqual(self.kafka.record_count(self.dead_letters), 0)
         state = node.request("GET", "/api/actors/sequence/s", headers=bearer(node.key("root", "--role", "admin")))
         self.assertEqual(state.json["last"], RECORD_COUNT)
+
+    def test_signals_for_a_full_queue_wait_and_keep_their_order(self) -> None:
+        node = self.start_consumer('scopes = ["saga:manage:any"]\noperator = true\nsignal = "counted"')
+        admin = bearer(node.key("root", "--role", "admin"))
+        self.assertTrue(node.request("POST", "/api/bv/runs?definition=tally&id=1", headers=admin).ok)
+        self.kafka.produce(self.topic, [("tally-1", b'{"n":%d}' % n) for n in range(1, 251)])
+        node.wait_for_field("/api/bv/runs/tally-1", "unreadSignals", ["counted"] * 100, headers=admin, timeout_s=PATIENCE_S)
+        self.assertTrue(node.request("POST", "/api/bv/runs/tally-1/signals/go", headers=admin).ok)
+        ended = node.wait_for_field("/api/bv/runs/tally-1", "status", "completed", "parked", headers=admin, timeout_s=PATIENCE_S)
+        self.assertEqual((ended["status"], ended["unreadSignals"]), ("completed", []))
+        self.assertEqual(self.kafka.record_count(self.dead_letters), 0)
 
     def test_a_record_signals_a_saga_of_its_tenant_within_its_scopes(self) -> None:
         node = self.start_consumer('scopes = ["saga:manage:any"]\noperator = true\ntenant = "acme"')

@@ -1,6 +1,8 @@
 #include <doctest/doctest.h>
 
+#include <algorithm>
 #include <map>
+#include <random>
 
 #include "base/schema/sagas/saga_list.hpp"
 #include "sagas/engine/saga_list.hpp"
@@ -149,6 +151,52 @@ TEST_CASE("saga list: a workflow is listed from its start, with the version of i
   REQUIRE(rows.size() == 1);
   CHECK(rows[0].status == run::status::running);
   CHECK(rows[0].version == 2);
+}
+
+TEST_CASE("saga list: any combination of filters finds the same runs as a scan, page by page") {
+  std::mt19937 random(78);
+  const auto one_of = [&](const char* prefix, unsigned count) { return prefix + std::to_string(random() % count); };
+  list_of_sagas list;
+  for (int number = 0; number < 300; ++number) {
+    const auto id = "run-" + std::to_string(number);
+    const run::started start{.definition = one_of("saga", 2), .at = timestamp{number + 1}, .parent = one_of("p", 3)};
+    std::uint64_t version = 0;
+    list.see(id, ++version, start);
+    for (auto changes = random() % 3; changes > 0; --changes)
+      list.see(id, ++version, run::attributes_changed{{{"a", one_of("", 3)}, {"b", one_of("", 2)}}});
+    if (random() % 2 == 0) list.see(id, ++version, run::compensated{});
+    if (random() % 4 == 0) list.see(id, ++version, run::restarted{start});
+  }
+  const auto all_pages = [&](saga_list::list_sagas query) {
+    std::vector<saga_list::saga_row> rows;
+    do {
+      const auto page = list.ask(query);
+      rows.insert(rows.end(), page.items.begin(), page.items.end());
+      query.cursor = page.next_cursor;
+    } while (query.cursor);
+    return rows;
+  };
+  const auto all = all_pages({});
+  REQUIRE(all.size() == 300);
+  for (int round = 0; round < 200; ++round) {
+    saga_list::list_sagas query{.limit = static_cast<std::uint32_t>(1 + random() % 9)};
+    if (random() % 2 == 0) query.status = random() % 2 == 0 ? run::status::running : run::status::compensated;
+    if (random() % 2 == 0) query.definition = one_of("saga", 2);
+    if (random() % 2 == 0) query.parent = one_of("p", 4);
+    for (const auto* name : {"a=", "b="})
+      if (random() % 2 == 0) query.attribute.push_back(one_of(name, 3));
+    auto expected = all;
+    std::erase_if(expected, [&](const saga_list::saga_row& row) {
+      const auto lacks = [&](const std::string& text) {
+        return std::ranges::count(row.attributes, run::attribute{text.substr(0, 1), text.substr(2)}) == 0;
+      };
+      return (query.status != run::status::unstarted && row.status != query.status) ||
+             (query.definition && row.definition != *query.definition) ||
+             (query.parent && row.parent != query.parent) || std::ranges::any_of(query.attribute, lacks);
+    });
+    CAPTURE(round);
+    CHECK(ids_of({.items = all_pages(query)}) == ids_of({.items = expected}));
+  }
 }
 
 }  // namespace

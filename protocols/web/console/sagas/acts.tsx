@@ -15,11 +15,20 @@ import { counted } from "../measures";
 import { sagaAddress } from "./addresses";
 import type { State } from "./matching";
 
+const reason = { name: "reason", label: "Reason", required: true, maxLength: 200 } as const;
+const call = { name: "call", label: "Call of the step, from 1 (by default, the one that failed)", type: "number", min: 1, max: 1000 } as const;
+
 const acts = {
   redrive: { verb: "Redrive", does: "The saga resumes at the step where it stopped.", fields: [] },
+  skip: { verb: "Skip compensation", does: "The failed compensation is skipped, and the saga resumes with the remaining ones.", fields: [reason, call] },
+  supply: {
+    verb: "Supply a result", does: "The saga resumes as if its failed call had succeeded with this result.",
+    fields: [{ name: "result", label: "Result, as JSON", required: false }, reason, call],
+  },
+  compensate: { verb: "Compensate", does: "Completed steps are compensated, and the saga ends.", fields: [reason] },
   discard: {
     verb: "Discard", does: "The saga is abandoned permanently, without compensation. Use this after fixing its effects manually.",
-    fields: [{ name: "reason", label: "Reason", required: true, maxLength: 200 }],
+    fields: [reason],
   },
   cancel: {
     verb: "Cancel", does: "Completed steps are compensated, unless the saga is past its point of no return.",
@@ -33,13 +42,19 @@ const acts = {
 
 export type Command = keyof typeof acts;
 type Fields = Record<string, string>;
+type Sent = Record<string, string | number>;
+
+const toSend = ({ call: position, ...texts }: Fields): Sent => (position ? { ...texts, call: Number(position) } : texts);
 
 export const verbOf = (command: Command): string => acts[command].verb;
+/** Before its object: "Supply a result to 3 sagas". */
+export const verbFor = (command: Command): string => verbOf(command) + (command === "supply" ? " to" : command === "skip" ? " in" : "");
 
 /** Those that the visitor may send to sagas in this state. */
 export function commandsFor(state: State | undefined): Command[] {
   if (!may("saga:manage")) return [];
-  return state === "parked" ? ["redrive", "discard"] : state === "running" || state === "retrying" ? ["cancel", "receive"] : [];
+  if (state === "parked") return ["redrive", "skip", "supply", "compensate", "discard"];
+  return state === "running" || state === "retrying" ? ["cancel", "receive"] : [];
 }
 
 export interface Chosen {
@@ -57,10 +72,10 @@ export interface Wish {
 
 export const these = (ids: string[]): Wish["choose"] => () => Promise.resolve({ ok: true, value: { ids } });
 
-const send = node.ask as (entity: string, command: Command, fields: Fields, how: { signal: AbortSignal }) => Promise<Outcome<unknown>>;
+const send = node.ask as (entity: string, command: Command, fields: Sent, how: { signal: AbortSignal }) => Promise<Outcome<unknown>>;
 
 /** Sends them one after the other, for as long as it is shown. */
-function Results({ command, fields, ids }: { command: Command; fields: Fields; ids: string[] }): JSX.Element {
+function Results({ command, fields, ids }: { command: Command; fields: Sent; ids: string[] }): JSX.Element {
   const [results, setResults] = useState<Outcome<unknown>[]>([]), summary = useRef<HTMLParagraphElement>(null);
   useEffect(() => {
     const shown = new AbortController(), { signal } = shown;
@@ -94,8 +109,8 @@ function Results({ command, fields, ids }: { command: Command; fields: Fields; i
 
 function Act({ wish: { command, fields: given }, chosen }: { wish: Wish; chosen: Chosen }): JSX.Element {
   const [fields, setFields] = useState<Fields>(given ?? {}), [confirmed, setConfirmed] = useState<string[]>();
-  const { ids, more } = chosen, act = acts[command], entity = `saga/${ids[0]}`, body = JSON.stringify(fields);
-  if (confirmed) return <Results command={command} fields={fields} ids={confirmed} />;
+  const { ids, more } = chosen, act = acts[command], entity = `saga/${ids[0]}`, body = JSON.stringify(toSend(fields));
+  if (confirmed) return <Results command={command} fields={toSend(fields)} ids={confirmed} />;
   if (ids.length === 0) return <p>No saga matches any longer.</p>;
   return (
     <form class="stack" onSubmit={(submit) => (submit.preventDefault(), setConfirmed(ids))}>
@@ -110,7 +125,7 @@ function Act({ wish: { command, fields: given }, chosen }: { wish: Wish; chosen:
         label={ids.length === 1 ? "From a terminal" : "From a terminal, for the first"}
         request={{ method: "POST", path: `${entityPath(entity)}/${command}`, body }} line={asMe("ask", entity, command, body)}
       />
-      <button class="primary">{act.verb} {counted(ids.length, "saga")}</button>
+      <button class="primary">{verbFor(command)} {counted(ids.length, "saga")}</button>
     </form>
   );
 }

@@ -11,12 +11,13 @@ import { queryOf } from "../contracts/calls";
 import { asMe, Shown } from "../contracts/shown";
 import { counted, When } from "../measures";
 import { usePaced } from "../../shared/pace";
-import { ActDialog, commandsFor, these, type Wish } from "./acts";
+import { ActDialog, commandsFor, these, verbOf, type Wish } from "./acts";
 import { sagaAddress } from "./addresses";
 import { errorOf, grouped, listSagas, type Row } from "./matching";
 
 /** Three reads, after each change. */
 const listedMax = 300, namedMax = 5;
+const repairs = ["skip", "supply", "compensate"] as const;
 const changes = ["parked", "redriven", "discarded"].map((name) => `sagas.saga.${name}.v1`);
 
 /** `rows`: the oldest first. */
@@ -40,6 +41,7 @@ function Reason({ rows, onWish }: { rows: Row[]; onWish: (wish: Wish) => void })
         <div class="row">
           <button type="button" class="primary" onClick={() => onWish({ command: "redrive", choose: these([oldest.id]) })}>{several ? "Redrive the oldest" : "Redrive"}</button>
           {several && <button type="button" onClick={() => onWish({ command: "redrive", choose: these(ids) })}>Redrive all</button>}
+          {repairs.map((command) => <button key={command} type="button" onClick={() => onWish({ command, choose: these(ids) })}>{verbOf(command)}</button>)}
           <button type="button" class="danger" onClick={() => onWish({ command: "discard", choose: these(ids) })}>{several ? "Discard all" : "Discard"}</button>
         </div>
       )}

@@ -14,6 +14,8 @@ export type State = (typeof states)[number];
 export interface Filter {
   state: State | undefined;
   definition: string;
+  /** NAME=VALUE, or empty. */
+  attribute?: string;
   /** As `errorOf` words it. */
   error: string;
 }
@@ -29,14 +31,15 @@ export interface Listed {
 export const statusesOf = (state: State | undefined) => (state === "retrying" ? (["running", "compensating"] as const) : [state]);
 
 /** The newest `depth` of each status that the filter may mean. */
-export async function listSagas({ state, definition }: Omit<Filter, "error">, depth: number, signal: AbortSignal): Promise<Outcome<Listed>> {
+export async function listSagas({ state, definition, attribute }: Omit<Filter, "error">, depth: number, signal: AbortSignal): Promise<Outcome<Listed>> {
   const found = new Map<string, Row>();
   let more = false;
   for (const status of statusesOf(state)) {
     let cursor: string | undefined, left = depth;
     // Pages of a rare definition may be empty, so they are counted too.
     for (let pages = sagasMax / pageMax; pages > 0 && left > 0; pages -= 1) {
-      const page = await node.query("ListSagas", { status, definition: definition || undefined, limit: Math.min(left, pageMax), cursor }, { signal });
+      const filter = { status, definition: definition || undefined, attribute: attribute ? [attribute] : undefined };
+      const page = await node.query("ListSagas", { ...filter, limit: Math.min(left, pageMax), cursor }, { signal });
       if (!page.ok) return page;
       for (const one of page.value.items) found.set(one.id, one);
       left -= page.value.items.length;

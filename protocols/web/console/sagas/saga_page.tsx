@@ -15,16 +15,18 @@ import { may } from "../../shared/who";
 import { sentence } from "../../shared/words";
 import { entityAddress } from "../contracts/addresses";
 import { asMe, Shown } from "../contracts/shown";
-import { exactly } from "../contracts/value";
+import { exactly, Value } from "../contracts/value";
 import { counted, lasting, now, When } from "../measures";
 import { usePaced } from "../../shared/pace";
 import { ActDialog, commandsFor, these, verbOf, type Wish } from "./acts";
+import { Attributes } from "./attributes";
 import { stateOf } from "./matching";
 import { isOpen, retryOf } from "./retries";
 import "./sagas.css";
 import { ScenarioButton } from "./scenario_button";
 import { StateBadge } from "./state_badge";
-import { Calls, EntityLink, Timeline, titleOf, WaitText } from "./timeline";
+import { Calls, EntityLink, parsed, Timeline, titleOf, WaitText } from "./timeline";
+import { Tree } from "./tree";
 
 type Seen = Saga.State & { events: number };
 
@@ -69,8 +71,11 @@ function Facts({ id, saga }: { id: string; saga: Seen }): JSX.Element {
       {saga.pointOfNoReturnPassed && <><dt>Point of no return</dt><dd>passed</dd></>}
       {saga.cause !== "none" && <><dt>Compensated because</dt><dd>{causes[saga.cause]}</dd></>}
       {saga.owner && <><dt>Owner</dt><dd>{saga.owner}</dd></>}
+      {saga.participants.length > 0 && <><dt>Participants</dt><dd>{saga.participants.map((one) => one.user).join(", ")}</dd></>}
+      {saga.attributes.length > 0 && <><dt>Attributes</dt><dd><Attributes of={saga.attributes} /></dd></>}
+      {saga.restarts > 0 && <><dt>Restarts</dt><dd>{count(saga.restarts)}</dd></>}
       {saga.iteration > 0 && <><dt>Iteration</dt><dd>{count(saga.iteration)}</dd></>}
-      {saga.signals.length > 0 && <><dt>Unused signals</dt><dd>{saga.signals.map((one) => one.name).join(", ")}</dd></>}
+      {saga.signals.length > 0 && <><dt>Unread signals</dt><dd>{saga.signals.map((one) => one.name).join(", ")}</dd></>}
       <dt>History</dt><dd><Link href={entityAddress(`saga/${id}`)}>{counted(saga.events, "event")}</Link></dd>
     </dl>
   );
@@ -113,7 +118,7 @@ export function SagaPage(): JSX.Element {
   useEvents(saga && { entity }, usePaced(() => { answer.again(); pages.again(); }));
   const standing = saga && { status: saga.status, retry: retryOf(saga) }, fault = standing?.retry?.fault ?? saga?.fault;
   const commands = commandsFor(saga?.status === "running" || saga?.status === "parked" ? saga.status : undefined)
-    .filter((command) => command !== "cancel" || !saga?.pointOfNoReturnPassed);
+    .filter((command) => !["cancel", "compensate"].includes(command) || !saga?.pointOfNoReturnPassed);
   const signal = (name: string): void => setWish({ command: "receive", choose: these([id]), fields: { name } });
   const awaited = timeline?.waitingFor.find((wait) => wait.kind === "signal")?.name ?? "";
   const acts = (
@@ -131,6 +136,8 @@ export function SagaPage(): JSX.Element {
           <>
             {fault && <p class={`notice anywhere ${seen.status === "parked" ? "bad" : isOpen(seen) ? "warn" : "neutral"}`}><code>{fault.code}</code> {sentence(fault.message)}</p>}
             {timeline && timeline.waitingFor.length > 0 && <Waiting timeline={timeline} onSignal={commands.includes("receive") ? signal : undefined} />}
+            {seen.published && <section class="card stack anywhere"><h2>Published status</h2><Value of={parsed(seen.published)} /></section>}
+            <Tree id={id} saga={seen} />
             {!seen.isWorkflow && <section class="card stack"><h2>Steps</h2><Steps saga={seen} /></section>}
             <section class="card stack"><h2>Details</h2><Facts id={id} saga={seen} /></section>
             {timeline && timeline.entities.length > 0 && <Used timeline={timeline} />}

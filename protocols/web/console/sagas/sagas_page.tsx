@@ -13,16 +13,18 @@ import { asMe, Shown } from "../contracts/shown";
 import { changeAddress, useAddressPart, useRestingPart } from "../entities/address_part";
 import { counted, When } from "../measures";
 import { usePaced } from "../../shared/pace";
-import { ActDialog, commandsFor, verbOf, type Wish } from "./acts";
+import { ActDialog, commandsFor, verbFor, type Wish } from "./acts";
 import { sagaAddress } from "./addresses";
+import { Attributes } from "./attributes";
 import { errorOf, type Filter, grouped, listSagas, matching, openIds, type Row, sagasMax, states, statusesOf } from "./matching";
 import { Retries } from "./retries";
+import "./sagas.css";
 import { StateBadge } from "./state_badge";
 
 const depths = [25, 100, 300, sagasMax], errorsShown = 5;
 
 function Filters({ filter, definitions }: { filter: Filter; definitions: string[] }): JSX.Element {
-  const [definition, setDefinition] = useRestingPart("definition");
+  const [definition, setDefinition] = useRestingPart("definition"), [attribute, setAttribute] = useRestingPart("attribute");
   return (
     <div class="filters">
       <Field label="State">
@@ -33,6 +35,9 @@ function Filters({ filter, definitions }: { filter: Filter; definitions: string[
       </Field>
       <Field label="Definition">
         <input list="definitions" placeholder="any" maxLength={64} autocapitalize="off" value={definition} onInput={(typed) => setDefinition(typed.currentTarget.value)} />
+      </Field>
+      <Field label="Attribute">
+        <input placeholder="name=value" autocapitalize="off" value={attribute} onInput={(typed) => setAttribute(typed.currentTarget.value)} />
       </Field>
       <datalist id="definitions">{definitions.map((one) => <option key={one}>{one}</option>)}</datalist>
     </div>
@@ -62,8 +67,8 @@ const Rows = ({ rows }: { rows: Row[] }): JSX.Element => (
           const { step, code, message } = one.retry?.fault ?? one;
           return (
             <tr key={one.id}>
-              <td class="unbroken"><Link href={sagaAddress(one.id)}>{one.id}</Link></td>
-              <td class="unbroken"><StateBadge saga={one} /></td>
+              <td class="unbroken"><Link href={sagaAddress(one.id)}>{one.id}</Link>{one.attributes.length > 0 && <Attributes of={one.attributes} />}</td>
+              <td class="unbroken"><StateBadge saga={one} />{one.restarts > 0 && <span class="small muted"> {counted(one.restarts, "restart")}</span>}</td>
               <td class="prose">{code && <>{step && <span class="muted">{step}: </span>}{message}</>}</td>
               <td class="number muted"><When at={one.startedAt} /></td>
             </tr>
@@ -76,7 +81,8 @@ const Rows = ({ rows }: { rows: Row[] }): JSX.Element => (
 
 /** The list, kept current, and what is known of its retries. */
 function useSagas(filter: Filter, depth: number) {
-  const listed = useAnswer((signal) => listSagas(filter, depth, signal), [filter.state, filter.definition, depth]), paced = usePaced(listed.again);
+  const listed = useAnswer((signal) => listSagas(filter, depth, signal), [filter.state, filter.definition, filter.attribute, depth]);
+  const paced = usePaced(listed.again);
   // What was known before the stream began may have changed unheard.
   const retries = useRef(new Retries()), [streams, setStreams] = useState(0);
   useEvents({ types: ["saga"] }, (event) => {
@@ -91,10 +97,10 @@ function useSagas(filter: Filter, depth: number) {
 }
 
 export function SagasPage(): JSX.Element {
-  const named = useAddressPart("state");
-  const filter: Filter = { state: states.find((one) => one === named), definition: useAddressPart("definition"), error: useAddressPart("error") };
+  const named = useAddressPart("state"), attribute = useAddressPart("attribute");
+  const filter: Filter = { state: states.find((one) => one === named), definition: useAddressPart("definition"), attribute, error: useAddressPart("error") };
   const [level, setLevel] = useState(0), [wish, setWish] = useState<Wish>();
-  useEffect(() => setLevel(0), [filter.state, filter.definition]);
+  useEffect(() => setLevel(0), [filter.state, filter.definition, filter.attribute]);
   const { listed, retries, unknown, learning } = useSagas(filter, depths[level]!);
   const rows = matching(listed.value?.rows ?? [], filter, retries.current), [status] = statusesOf(filter.state), { definition } = filter;
 
@@ -105,7 +111,7 @@ export function SagasPage(): JSX.Element {
     return learnt.ok ? { ok: true, value: { ids: matching(all.value.rows, filter, known).map((one) => one.id), more: all.value.more } } : learnt;
   };
   const acts = rows.length > 0 && commandsFor(filter.state).map((command) => (
-    <button key={command} type="button" onClick={() => setWish({ command, choose: allThatMatch })}>{verbOf(command)} all that match</button>
+    <button key={command} type="button" onClick={() => setWish({ command, choose: allThatMatch })}>{verbFor(command)} all that match</button>
   ));
 
   return (
@@ -128,8 +134,8 @@ export function SagasPage(): JSX.Element {
         )}
       </Loaded>
       <Shown
-        request={{ path: `/api/sagas${queryOf({ status, definition })}` }}
-        line={asMe("sagas", ...(status ? ["--status", status] : []), ...(definition ? ["--definition", definition] : []))}
+        request={{ path: `/api/sagas${queryOf({ status, definition, attribute })}` }}
+        line={asMe("sagas", ...(status ? ["--status", status] : []), ...(definition ? ["--definition", definition] : []), ...(attribute ? ["--attribute", attribute] : []))}
       />
       {wish && <ActDialog wish={wish} onClose={() => setWish(undefined)} />}
     </Page>

@@ -32,7 +32,7 @@ export function EntityLink({ entity }: { entity: string }): JSX.Element {
   return <Link href={entity.startsWith("saga/") ? sagaAddress(entity.slice("saga/".length)) : entityAddress(entity)}>{entity}</Link>;
 }
 
-function parsed(json: string): unknown {
+export function parsed(json: string): unknown {
   try {
     return parseExactly(json) ?? json;
   } catch {

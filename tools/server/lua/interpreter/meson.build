@@ -1,7 +1,7 @@
 # The Lua of `bv repl`. The library is Lua compiled as C++: its errors are exceptions, so that our destructors run.
 lua_dep = dependency('lua5.4-c++')
 repl_prelude = configure_file(input: 'prelude.cpp.in', output: 'prelude.cpp',
-  configuration: {'prelude': fs.read('prelude.lua'), 'guards': fs.read('guards.lua')})
+  configuration: {'prelude': fs.read('prelude.lua') + fs.read('sagas.lua'), 'guards': fs.read('guards.lua')})
 lua_sources += files(
   'actor_value.cpp', 'actors.cpp', 'basics.cpp', 'captured.cpp', 'convert.cpp', 'definition.cpp', 'event_stream.cpp',
   'events.cpp', 'extension.cpp', 'help.cpp', 'inbox.cpp', 'library.cpp', 'queries.cpp', 'session.cpp', 'tasks.cpp',

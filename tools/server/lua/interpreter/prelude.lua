@@ -87,44 +87,7 @@ for _, name in ipairs(bv.types()) do
   if name == "cluster" then setmetatable(cluster, {__call = function(_, id) return actor(name, id) end}) end
 end
 
--- --- Sagas and schedules --------------------------------------------------------------------------------------------------------------------
-
-local encode = helpers.json.encode
-
-local function run_of(name, id)
-  if type(name) ~= "string" or type(id) ~= "string" then fail("wrong_type", "a run is named by its saga and its business ID, as in \"rental\", \"r1\"") end
-  return bv.actor("saga", bv.saga_id(name, id))
-end
-
-local function signal_of(name, payload)
-  if payload ~= nil and type(payload) ~= "string" then payload = encode(payload) end
-  return {name = name, payload = payload}
-end
-
-function helpers.start_saga(name, id, input, options)
-  local run = run_of(name, id)
-  options = options or {}
-  for key in pairs(options) do
-    if key ~= "owner" and key ~= "signal" and key ~= "payload" then fail("unknown_field", "a start has owner, signal and payload, not `" .. tostring(key) .. "`") end
-  end
-  local signal = (options.signal or options.payload ~= nil) and signal_of(options.signal, options.payload) or nil
-  run:start_run{definition = name, input = bv.saga_input(input or {}), owner = options.owner, signal = signal}
-  return run
-end
-
-function helpers.signal_saga(name, id, signal, payload) run_of(name, id):receive(signal_of(signal, payload)) end
-function helpers.cancel_saga(name, id, reason) run_of(name, id):cancel{reason = reason} end
-
-function helpers.show_saga(name, id)
-  local run = id == nil and bv.actor("saga", name or "") or run_of(name, id)
-  local state = run.state
-  local lines = {run.id .. ": " .. state.status}
-  for number, step in ipairs(state.steps) do insert(lines, "  " .. number .. ". " .. step.status .. ": " .. step.name) end
-  if state.waits_until then insert(lines, "  waits until " .. state.waits_until) end
-  if state.fault then insert(lines, "  fault: " .. state.fault.code .. ": " .. state.fault.message) end
-  if state.output then insert(lines, "  output: " .. state.output) end
-  print(concat(lines, "\n"))
-end
+-- --- Schedules ------------------------------------------------------------------------------------------------------------------------------
 
 -- schedule("billing") is the schedule as an actor. With a table as well, it defines one.
 function helpers.schedule(name, definition)
@@ -325,6 +288,8 @@ local overview = [[
   expect(actual, value), expect(actual, "<", value, message), expect_error(code, function() … end)
   money(12.50, "USD"), usd "12.50", at "2026-12-17T10:00:00Z", now(), seconds(5), days(30)
   start_saga(name, id, input), signal_saga(name, id, signal, payload), cancel_saga(name, id, reason), show_saga(name, id)
+  request_saga(name, id, signal, payload), find_sagas{attributes = {…}}, saga_tree(name, id), show_saga_tree(name, id)
+  redrive_saga(name, id), skip_compensation(name, id, reason), supply_result(name, id, result, reason), compensate_saga(name, id, reason)
   schedules(), schedule("billing"):pause(), :resume(), :trigger()
   connectors(), connector("kafka.orders"):pause(), :resume(), :replay{since = …}
   next_time(rule, zone, now()), format_time(now(), format, zone), time_parts(now(), zone), json.encode(value), id_of_text(text)
@@ -334,7 +299,15 @@ local helper_texts = {
   start_saga = "start_saga(name, id, input, {owner = …, signal = …, payload = …}): starts a run and returns it as an actor",
   signal_saga = "signal_saga(name, id, signal, payload): sends a signal to a run; a payload that is not a string is sent as JSON",
   cancel_saga = "cancel_saga(name, id, reason): compensates a run and ends it",
-  show_saga = "show_saga(name, id) or show_saga(run_id): prints a run's status, steps, fault and output",
+  show_saga = "show_saga(name, id) or show_saga(run_id): prints a run's status, steps, attributes, unread signals, fault and output",
+  request_saga = "request_saga(name, id, signal, payload, seconds(10)): sends a signal, and returns the workflow's response or raises its rejection",
+  find_sagas = "find_sagas{attributes = {city = \"Oslo\"}, status = …, definition = …, parent = …, count = 1000}: the matching runs, newest first",
+  saga_tree = "saga_tree(name, id) or saga_tree(run_id): the run's id, status, restarts and parent, and its children in the same form",
+  show_saga_tree = "show_saga_tree(name, id) or show_saga_tree(run_id): prints a run below its parent, with its descendants",
+  redrive_saga = "redrive_saga(name, id): resumes a parked run where it stopped, with the current code",
+  skip_compensation = "skip_compensation(name, id, reason, call): skips the compensation at which a run is parked; `call` is optional and counts from 1",
+  supply_result = "supply_result(name, id, result, reason, call): resumes a parked run as if its failed call had returned the result; `call` is optional",
+  compensate_saga = "compensate_saga(name, id, reason): compensates a run that was parked before its point of no return",
   schedule = "schedule(name): .state, :pause{reason = …}, :resume(), :trigger{scheduled_at = …}; see help(\"bv_schedule\")\n" ..
     "schedule(name, {cron = …, zone = …, saga = …, input = …, time_field = …, overlap = …, missed = …}) defines one on an embedded node",
   schedules = "schedules{prefix = …, limit = …, cursor = …}: lists the schedules",

@@ -91,7 +91,7 @@ saga_world::~saga_world() = default;
 void saga_world::build_engine() {
   std::vector<std::shared_ptr<downstream>> services;
   for (const auto& [name, service] : services_) services.push_back(service);
-  engine_ = make_engine({definitions_, std::move(services), {}});
+  engine_ = make_engine({.definitions = definitions_, .services = std::move(services), .settings = settings});
   engine_->queries = [this](const std::string&, const std::string& name, const bytes& parameters,
                             const service_handler& respond) {
     respond(queries ? queries(name, parameters) : parameters);
@@ -204,6 +204,7 @@ result<runtime::receipt> saga_world::execute(const runtime::command_request& req
                                     {});
   result<runtime::receipt> answer = runtime::receipt{};
   if (!events) answer = failure(events.error());
+  if (!events && !is_refusal(events.error().kind)) return answer;  // the runtime remembers only final responses
   if (events) {
     for (const auto& event : *events) {
       journal.events.push_back(event.payload);

@@ -54,6 +54,7 @@ class saga_world final : public runtime::clock, public timer {
   // --- What the test sets up ---
   timestamp committed_at;  ///< until then, what supervisors see counts as appended but not committed
   script participants;     ///< for all aggregates and services; accepts everything unless told otherwise
+  saga_settings settings;  ///< takes effect at the next crash()
   void add_service(const std::string& name, downstream_policy policy = {}, service_fallback fallback = {});
   /// The answer to a command for a saga goes missing this often, although it was carried out.
   std::function<bool(const runtime::command_request&)> loses_answer;

@@ -24,7 +24,21 @@ class test_run {
     result<workflow_decision> decision;
   };
 
-  test_run(const run::state& state, std::string input) : state_(state), input_(std::move(input)) {}
+  test_run(const run::state& state, std::string input, const std::vector<run::outcome>* compensated = nullptr)
+      : state_(state), input_(std::move(input)), compensated_(compensated) {}
+
+  replay& updates() { return replay_; }
+  bool patched(const std::string& name) { return replay_.patched(state_, name); }
+  /// Each call is compensated by a command that quotes its result.
+  std::vector<run::outcome> step_with_refunds(step_request request) {
+    for (std::size_t i = 0; i < request.calls.size(); ++i) {
+      auto& refund = request.compensations.emplace_back(compensation_from_result());
+      if (!compensated_ || replay_.position() < state_.history.size()) continue;
+      const auto& outcome = compensated_->at(i);
+      refund = outcome.fault ? std::nullopt : std::optional(command("bank", "b", "refund " + outcome.body));
+    }
+    return step(std::move(request));
+  }
 
   [[nodiscard]] const std::string& input() const { return input_; }
   [[nodiscard]] std::uint64_t iteration() const { return state_.iteration; }
@@ -55,6 +69,7 @@ class test_run {
  private:
   const run::state& state_;
   std::string input_;
+  const std::vector<run::outcome>* compensated_;
   replay replay_;
 };
 
@@ -79,15 +94,24 @@ class test_session final : public workflow_session {
     courier_ ? courier_(decide(state), std::move(done)) : done(decide(state));
   }
 
+  void plan_compensation(const run::state& before, const std::vector<run::outcome>& outcomes,
+                         decision_handler done) override {
+    done(decide(before, &outcomes));
+  }
+
  private:
-  result<workflow_decision> decide(const run::state& state) const {
-    test_run run(state, input_);
+  result<workflow_decision> decide(const run::state& state,
+                                   const std::vector<run::outcome>* compensated = nullptr) const {
+    test_run run(state, input_, compensated);
+    result<workflow_decision> decision;
     try {
-      auto decision = function_(run);
-      return run.finish().map([&] { return decision; });
+      decision = function_(run);
+      BV_TRY(run.finish());
     } catch (const test_run::suspension& suspended) {
-      return suspended.decision;
+      decision = suspended.decision;
     }
+    if (decision) std::visit([&](auto& chosen) { chosen.update = run.updates().update(); }, *decision);
+    return decision;
   }
 
   test_function function_;
@@ -144,6 +168,25 @@ inline std::string ending_of(const saga_world& world, const std::string& id) {
   const auto& state = world.saga(id);
   const auto detail = state.fault ? state.fault->code : state.output.value_or("");
   return std::string(to_string(state.status)) + (detail.empty() ? "" : " " + detail);
+}
+
+/// Runs `scenario(world, settle)` once without a crash, and once for a crash before each turn. `settle()` runs the world
+/// until it is quiet, or for `limit` if that is not zero.
+template <class Scenario>
+void with_a_crash_at_each_turn(const std::vector<definition>& definitions, Scenario scenario) {
+  int turns = 0;
+  for (int crash_at = -1; crash_at < turns; ++crash_at) {
+    CAPTURE(crash_at);
+    saga_world world(definitions);
+    int turn = 0;
+    scenario(world, [&](duration limit = {}) {
+      for (const auto end = world.now() + limit; limit == duration{} || world.now() < end;) {
+        if (turn++ == crash_at) world.crash();
+        if (!world.step()) break;
+      }
+    });
+    if (crash_at < 0) turns = turn;
+  }
 }
 
 template <class Event>

@@ -67,6 +67,7 @@ BUILT_ELSEWHERE = {"docs/examples/clients/cart.cpp": "tests/e2e/client_library_t
                    "docs/examples/clients/order.cpp": "tests/e2e/caf_gateway_test.py, as a user does",
                    "tests/protocols/caf_gateway/caf_driver.cpp": "tests/e2e/caf_gateway_test.py, with the public header",
                    "tests/e2e/remote_project/*": "a node reads these contracts when it starts",
+                   "tests/e2e/remote_workflows/*": "a node reads these contracts when it starts",
                    "tools/probe/*": "tools/probe/run, for whichever program is measured",
                    "tests/peers/*": "a node reads these contracts when it starts",
                    "docs/examples/remote/*": "a node reads this contract when it starts"}

@@ -1,4 +1,5 @@
 """Workflows in TypeScript: code steps, stable values, races, supervision and responses."""
+# covers: sagas/engine/supervisor/supervisor_code.cpp
 # mypy: allow-untyped-calls
 import json
 import shutil

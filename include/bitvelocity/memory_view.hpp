@@ -21,6 +21,7 @@ struct query_caller {
   std::string principal = {};
   timestamp now = {};
   std::vector<std::string> scopes = {};  ///< compared exactly
+  std::string roles = {};                ///< separated by spaces
 };
 
 /// It has one tenant, no signals, no encryption and no other read models to `lookup`.

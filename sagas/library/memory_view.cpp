@@ -85,6 +85,7 @@ result<bytes> memory_view::ask_encoded(const schema::query_contract& contract, b
   runtime::asking request;
   request.principal = caller.principal;
   request.now = caller.now;
+  request.roles = caller.roles;
   request.grants = [&](std::string_view scope) { return std::ranges::count(caller.scopes, scope) > 0; };
   return (*handler)->answer(parameters, request, entity_key::default_tenant);
 }

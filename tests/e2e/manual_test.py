@@ -73,6 +73,9 @@ class manual_test(unittest.TestCase):
     def test_sagas_in_lua(self) -> None:
         self.follow("docs/develop/lua-sagas.md")
 
+    def test_modules_and_tests_in_lua(self) -> None:
+        self.follow("docs/develop/lua-tests.md")
+
     def test_schedules(self) -> None:
         self.follow("docs/concepts/schedules.md")
 

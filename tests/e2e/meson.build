@@ -8,6 +8,7 @@ e2e_test = {'env': e2e_environment, 'depends': bv}
 debian_python = find_program('/usr/bin/python3')  # it has Debian's libraries, whichever Python comes first in PATH
 # These need no application, so every build has them.
 bare_tests = ['ca_test', 'caf_gateway_test', 'changed_rules_test', 'cluster_restart_test', 'cluster_test', 'door_test', 'health_test', 'http_test',
+  'lua_modules_test', 'lua_tests_test', 'lua_views_test',
   'listeners_test', 'lua_workflow_test', 'members_test', 'metrics_test', 'node_test', 'people_test', 'read_models_test', 'region_test', 'repl_test',
   'retention_test', 'runs_test', 's3_backup_test', 'saga_faults_test', 'saga_signals_test', 'schedules_test', 'services_test', 'tls_test',
   'trace_context_test', 'trace_propagation_test', 'lua_access_test', 'optional_fields_test',
@@ -56,6 +57,9 @@ foreach name, seconds : {
   'links_under_load_test': 600,
   'lua_access_test': 240,
   'lua_domain_test': 400,
+  'lua_modules_test': 240,
+  'lua_tests_test': 120,
+  'lua_views_test': 300,
   'lua_workflow_test': 240,
   'manual_test': 300,
   'members_test': 480,

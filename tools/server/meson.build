@@ -6,6 +6,7 @@ host_sources = []
 subdir('node')
 subdir('lua/interpreter')
 subdir('lua/defined')
+subdir('lua/testing')
 subdir('remote')
 subdir('program')
 subdir('processes')

@@ -26,6 +26,7 @@
 #include "tools/cli/bv/repl_command.hpp"
 #include "tools/cli/bv/sdk_commands.hpp"
 #include "tools/cli/bv/sim_commands.hpp"
+#include "tools/cli/bv/testing/test_command.hpp"
 #include "tools/cli/bv/token_command.hpp"
 #include "tools/cli/region/region_commands.hpp"
 
@@ -131,6 +132,7 @@ int run_command_line(int count, char** words, const command_line& shown, program
   program_subcommands registry(app, call);
   try {
     if (call.of.catalog) registry.add_all(*call.of.catalog);
+    add_test_command(app, call.of, call.run);
     add_manual_commands(app, call);
   } catch (const CLI::ConstructionError& problem) {
     print_problem(shown.name + ": cannot add an application's subcommand: " + problem.what() + "\n");

@@ -5,5 +5,6 @@ cli_sources += files(
   'sim_commands.cpp', 'token_command.cpp',
   'connectors_command.cpp', 'schedules_command.cpp', 'apps/apps_option.cpp',
   'manual/man_page.cpp', 'manual/outline.cpp', 'manual/shell_completion.cpp', 'manual/wrong_command.cpp',
+  'testing/test_command.cpp',
   'service/notify_socket.cpp', 'service/service_report.cpp',
 )

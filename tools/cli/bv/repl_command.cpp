@@ -30,6 +30,7 @@
 #include "tools/repl/terminal/conversation.hpp"
 #include "tools/repl/terminal/terminal.hpp"
 #include "tools/repl/terminal/terminal_signals.hpp"
+#include "tools/server/lua/defined/core/script_log.hpp"
 #include "tools/server/lua/defined/exported.hpp"
 #include "tools/server/lua/defined/lua_files.hpp"
 #include "tools/server/lua/session.hpp"
@@ -81,7 +82,8 @@ struct own_place {
 };
 
 result<std::unique_ptr<repl::simulated_world>> begin_world(const repl_command_options& asked) {
-  BV_ASSIGN(const auto hosted, repl::with_lua_files(asked.where.of.domains, asked.node.lua_files));
+  BV_ASSIGN(const auto hosted, repl::with_lua_files(asked.where.of.domains, asked.node.lua_files,
+                                                    repl::with_log_rate_limit(repl::log_to_standard_error)));
   BV_ASSIGN(const auto scenario, find_scenario(hosted, asked.scenario));
   return repl::simulated_world::begin(sim::draw(scenario, asked.seed.value_or(scenario.seeds.first)));
 }
@@ -104,6 +106,7 @@ repl::session_options session_of(const repl_command_options& asked, const own_pl
   how.unsafe = asked.unsafe;
   how.hosted = asked.where.of.domains;
   how.arguments = asked.arguments;
+  how.module_directory = std::filesystem::path(asked.script).parent_path().string();
   if (in.node) how.define = [node = in.node.get()](const repl::actor_definition& what) { return node->define(what); };
   if (in.world) {
     how.time = in.world.get();

@@ -16,6 +16,7 @@
 #include "sagas/engine/resilience/mock_options.hpp"
 #include "sagas/engine/resilience/timer.hpp"
 #include "storage/scan/scan_log.hpp"
+#include "tools/server/lua/defined/core/script_log.hpp"
 #include "tools/server/lua/defined/lua_files.hpp"
 #include "tools/server/node/config/own_environment.hpp"
 #include "tools/server/node/data_folder/opening.hpp"
@@ -170,6 +171,7 @@ const std::vector<const schema::query_contract*>& embedded_client::queries() con
 }
 
 result<void> embedded_parts::start_node() {
+  defined.log_to(with_log_rate_limit(log_to_standard_error));
   BV_ASSIGN(const auto in_lua, defined.domains(*of.domains));
   auto hosted = *of.domains;
   hosted.insert(hosted.end(), in_lua.begin(), in_lua.end());

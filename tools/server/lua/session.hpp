@@ -9,6 +9,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -16,6 +17,7 @@
 #include "base/entity_key.hpp"
 #include "base/result.hpp"
 #include "protocols/rpc/node_client.hpp"
+#include "runtime/note.hpp"
 #include "sagas/engine/domain_list.hpp"
 
 namespace bv::repl {
@@ -28,9 +30,11 @@ struct script_bounds {
 
 /// Functions that a script has written, apart from it.
 struct rules_text {
-  std::string text;             ///< Lua: a chunk that returns them, as {decide = …, evolve = …}
-  std::string file = {};        ///< that they were written in; empty: none
-  std::vector<int> lines = {};  ///< for each line of `text` that of the file, or 0
+  std::string text;                                 ///< Lua: a chunk that returns them, as {decide = …, evolve = …}
+  std::string file = {};                            ///< that they were written in; empty: none
+  std::vector<int> lines = {};                      ///< for each line of `text` that of the file, or 0
+  std::map<std::size_t, std::string> modules = {};  ///< by index in `lines`: the file, if it is a module and not `file`
+  runtime::note_handler log = {};                   ///< receives what the functions pass to log(); may be null
 };
 
 enum class definition_kind : std::uint8_t { aggregate, view, saga, invariant, schedule };
@@ -79,7 +83,8 @@ struct session_options {
   std::function<result<void>(const actor_definition&)> define;
   session_time* time = nullptr;  ///< null: the machine's. Must outlive the session
   session_extension extension;
-  domain_list hosted;  ///< by the simulator, for a session that is recorded as a scenario
+  std::optional<std::string> module_directory;  ///< of `require`; absent: there is none
+  domain_list hosted;                           ///< by the simulator, for a session that is recorded as a scenario
 };
 
 /// A developer's Lua, in which the actors of a node are values. One thread uses it, but for interrupt().

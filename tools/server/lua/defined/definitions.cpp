@@ -63,11 +63,14 @@ std::vector<fs::path> files_in(const fs::path& folder, std::string_view extensio
 }
 
 std::string as_kept(const actor_definition& what) {
+  json::array modules;
+  for (const auto& [line, file] : what.rules.modules) modules.push_back(json::array{line, file});
   return json::serialize(json::object{{"name", what.name},
                                       {"declaration", what.declaration},
                                       {"rules", what.rules.text},
                                       {"file", what.rules.file},
-                                      {"lines", json::array(what.rules.lines.begin(), what.rules.lines.end())}});
+                                      {"lines", json::array(what.rules.lines.begin(), what.rules.lines.end())},
+                                      {"modules", modules}});
 }
 
 result<actor_definition> read_kept(const fs::path& path, definition_kind kind) {
@@ -80,6 +83,9 @@ result<actor_definition> read_kept(const fs::path& path, definition_kind kind) {
                           {text_in(kept, "rules"), text_in(kept, "file")},
                           kind};
     for (const auto& line : kept.at("lines").as_array()) made.rules.lines.push_back(line.to_number<int>());
+    if (const auto* modules = kept.if_contains("modules"))
+      for (const auto& entry : modules->as_array())
+        made.rules.modules.emplace(entry.at(0).to_number<std::size_t>(), std::string_view(entry.at(1).as_string()));
     return made;
   } catch (const std::exception& fault) {
     return failure(error_kind::internal, "definition_unreadable", fault.what(), path.string());
@@ -95,18 +101,6 @@ class no_table final : public runtime::projection_view {
   }
   runtime::projection_status status() const override { return {}; }
 };
-
-void add_queries(call_targets& targets, const domain_view& view) {
-  for (const auto& make : view.queries) {
-    const std::shared_ptr<const runtime::query_handler> query = make(std::make_shared<const no_table>());
-    targets.queries.emplace(query->contract().name(), query);
-  }
-}
-
-void add_targets(call_targets& targets, const domain& part) {
-  for (const auto& view : part.views) add_queries(targets, view);
-  for (const auto& saga : part.definitions) targets.sagas.insert(saga.name);
-}
 
 /// The names are the same already, and `now` is no deeper than its declaration.
 result<void> keeps_kinds(const schema::struct_type& before, const schema::struct_type& now, const std::string& where) {
@@ -131,6 +125,18 @@ tl::unexpected<error> programs_own(std::string_view what, const std::string& nam
 }
 
 }  // namespace
+
+void add_queries(call_targets& targets, const domain_view& view) {
+  for (const auto& make : view.queries) {
+    const std::shared_ptr<const runtime::query_handler> query = make(std::make_shared<const no_table>());
+    targets.queries.emplace(query->contract().name(), query);
+  }
+}
+
+void add_targets(call_targets& targets, const domain& part) {
+  for (const auto& view : part.views) add_queries(targets, view);
+  for (const auto& saga : part.definitions) targets.sagas.insert(saga.name);
+}
 
 result<definitions> definitions::open(const std::string& data_dir) {
   definitions made;
@@ -279,6 +285,13 @@ result<void> definitions::keep(const actor_definition& what) const {
   const auto& taken = aggregates_.at(what.name);
   BV_TRY(write_text(folder_ / "aggregates" / (what.name + ".lua"), taken.rules.text));
   return write_text(folder_ / "aggregates" / (what.name + ".capnp"), taken.contract_text);
+}
+
+void definitions::log_to(const runtime::note_handler& log) {
+  for (auto& aggregate : aggregates_) aggregate.second.rules.log = log;
+  for (auto& view : views_) view.second.rules.log = log;
+  for (auto& versions : sagas_)
+    for (auto& saga : versions.second) saga.second.rules.log = log;
 }
 
 const definitions::definition* definitions::find(std::string_view name) const {

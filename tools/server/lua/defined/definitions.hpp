@@ -44,12 +44,16 @@ class definitions {
   /// Writes what was taken into the folder that was opened. Errors: `definition_unwritable`.
   result<void> keep(const actor_definition& what) const;
 
+  /// Sets where the lines of log() go, for the definitions that were taken so far.
+  void log_to(const runtime::note_handler& log);
+
   /// Null if there is no aggregate of that name.
   [[nodiscard]] const definition* find(std::string_view name) const;
 
   /// All of them, for a node to host beside `compiled`, which must outlive them.
   [[nodiscard]] result<std::vector<domain>> domains(const std::vector<domain>& compiled = {}) const;
   /// Those of `compiled` and of the aggregates in Lua.
+  /// The contracts of these aggregates and of those in `compiled`.
   [[nodiscard]] contracts_by_name contracts(const std::vector<domain>& compiled) const;
 
  private:
@@ -68,6 +72,11 @@ class definitions {
   std::map<std::string, actor_definition> views_, invariants_, schedules_;
   std::map<std::string, std::map<std::uint32_t, actor_definition>> sagas_;  ///< by name and version
 };
+
+struct call_targets;
+/// Adds the queries of a read model, or the queries and sagas of a domain.
+void add_queries(call_targets& targets, const domain_view& view);
+void add_targets(call_targets& targets, const domain& part);
 
 /// What the name of a domain begins with that is one saga in Lua: each has a cursor of its own in the log.
 inline constexpr std::string_view saga_domain_prefix = "lua_";

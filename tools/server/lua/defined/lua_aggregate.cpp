@@ -11,6 +11,7 @@
 #include "base/schema/vocabulary.hpp"
 #include "tools/server/lua/defined/core/messages.hpp"
 #include "tools/server/lua/defined/core/pure_functions.hpp"
+#include "tools/server/lua/defined/core/script_log.hpp"
 #include "tools/server/lua/interpreter/values/names.hpp"
 #include "tools/server/lua/interpreter/values/values.hpp"
 
@@ -83,6 +84,7 @@ class lua_aggregate final : public runtime::aggregate_type {
     if (command.empty() && !wish_of(now)) return failure(wish_of(now).error());
     std::vector<runtime::encoded_event> events;
     encoded_state after({});
+    const log_scope logging(about.self.text());
     BV_TRY(rules_->run([&](lua_State* in) {
       events = decide(in, now.message, command, about);
       if (events.empty()) return;

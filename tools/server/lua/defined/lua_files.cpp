@@ -3,11 +3,11 @@
 #include <re2/re2.h>
 
 #include <algorithm>
+#include <filesystem>
 #include <lua.hpp>
 #include <set>
 #include <utility>
 
-#include "base/text/text_file.hpp"
 #include "sagas/engine/linking/link_domains.hpp"
 #include "tools/server/lua/defined/core/access_notes.hpp"
 #include "tools/server/lua/defined/core/pure_functions.hpp"
@@ -15,12 +15,12 @@
 #include "tools/server/lua/interpreter/convert.hpp"
 #include "tools/server/lua/interpreter/definition.hpp"
 #include "tools/server/lua/interpreter/sandbox/sandbox.hpp"
+#include "tools/server/lua/interpreter/sources/modules.hpp"
 #include "tools/server/lua/interpreter/values/helpers.hpp"
 
 namespace bv::repl {
 namespace {
 
-constexpr std::size_t file_bytes_max = std::size_t{4} << 20;
 constexpr std::size_t definitions_max = 1000;
 
 struct file_in_reading {
@@ -57,8 +57,9 @@ int note_definition(lua_State* in) {
   auto& file = *static_cast<file_in_reading*>(lua_touserdata(in, lua_upvalueindex(1)));
   const auto kind = static_cast<definition_kind>(lua_tointeger(in, lua_upvalueindex(2)));
   lua_Debug caller{};
-  if (lua_getstack(in, 1, &caller) != 0) lua_getinfo(in, "l", &caller);
-  written_definition made{definition_in(in, kind, file.text), file.name + ":" + std::to_string(caller.currentline)};
+  if (lua_getstack(in, 1, &caller) != 0) lua_getinfo(in, "Sl", &caller);
+  const auto path = caller.source && caller.source[0] == '@' ? caller.source + 1 : file.name;
+  written_definition made{definition_in(in, kind, file.text), path + ":" + std::to_string(caller.currentline)};
   for (const auto& other : file.found)
     if (title_of(other.what) == title_of(made.what))
       raise_invalid(in, "bad_declaration", "the " + title_of(made.what) + " is defined already, at " + other.place);
@@ -77,12 +78,15 @@ std::set<std::string> defined_globals(lua_State* in) {
   return names;
 }
 
-result<void> read_lua_file(const std::string& name, std::vector<written_definition>& found) {
-  BV_ASSIGN(auto text, read_text_file(name, file_bytes_max));
-  if (text.starts_with("#!")) text.erase(0, text.find('\n'));
+/// `module_paths` receives the modules that the file requires, also if it fails.
+result<void> read_lua_file(const std::string& name, std::vector<written_definition>& found,
+                           std::set<std::string>& module_paths) {
+  BV_ASSIGN(const auto text, read_lua_text(name));
+  module_loader modules(std::filesystem::path(name).parent_path().string());
   file_in_reading file{name, text, found};
   auto done = machine({}, false).run([&](lua_State* in) {
     open_pure_lua(in);
+    modules.open(in);
     for (const auto kind : {definition_kind::aggregate, definition_kind::view, definition_kind::saga,
                             definition_kind::invariant, definition_kind::schedule}) {
       kind == definition_kind::schedule ? push_helpers(in) : static_cast<void>(lua_pushglobaltable(in));
@@ -100,11 +104,12 @@ result<void> read_lua_file(const std::string& name, std::vector<written_definiti
       if (!built_in.contains(global))
         for (auto i = first; i < found.size(); ++i) mark_file_global(found[i].what.rules, global);
   });
+  module_paths.insert(modules.paths().begin(), modules.paths().end());
   if (done) return {};
   auto& why = done.error();
   if (why.code == "script_limit") why.context = name;
   if (why.message.find("a nil value (global '") != why.message.npos)
-    why.message += "; a definition file may only call aggregate, view, saga, schedule and invariant";
+    why.message += "; a definition file may only call require, aggregate, view, saga, schedule and invariant";
   return done;
 }
 
@@ -112,9 +117,17 @@ result<void> read_lua_file(const std::string& name, std::vector<written_definiti
 
 result<std::vector<written_definition>> read_lua_files(const std::vector<std::string>& files) {
   std::vector<written_definition> all;
-  for (const auto& name : files) BV_TRY(read_lua_file(name, all));
+  std::set<std::string> module_paths;
+  for (const auto& name : files) BV_TRY(read_lua_file(name, all, module_paths));
   std::ranges::stable_sort(all, {}, [](const written_definition& one) { return one.what.kind; });
   return all;
+}
+
+std::vector<std::string> lua_files_used(const std::vector<std::string>& files) {
+  std::vector<written_definition> found;
+  std::set<std::string> paths(files.begin(), files.end());
+  for (const auto& name : files) static_cast<void>(read_lua_file(name, found, paths));
+  return {paths.begin(), paths.end()};
 }
 
 result<void> take_all(definitions& into, const std::vector<written_definition>& all,
@@ -140,17 +153,20 @@ result<void> take_all(definitions& into, const std::vector<written_definition>& 
 }
 
 result<std::vector<domain>> domains_of_files(const std::vector<std::string>& files, const std::vector<domain>& compiled,
-                                             const std::vector<const schema::aggregate_contract*>& stored) {
+                                             const std::vector<const schema::aggregate_contract*>& stored,
+                                             const runtime::note_handler& log) {
   BV_ASSIGN(const auto written, read_lua_files(files));
   definitions all;
   BV_TRY(take_all(all, written, compiled, stored));
+  all.log_to(log);
   return all.domains(compiled);
 }
 
-result<domain_list> with_lua_files(const domain_list& compiled, const std::vector<std::string>& files) {
+result<domain_list> with_lua_files(const domain_list& compiled, const std::vector<std::string>& files,
+                                   const runtime::note_handler& log) {
   auto all = *compiled;
   if (!files.empty()) {
-    BV_ASSIGN(const auto more, domains_of_files(files, *compiled));
+    BV_ASSIGN(const auto more, domains_of_files(files, *compiled, {}, log));
     all.insert(all.end(), more.begin(), more.end());
   }
   BV_ASSIGN(all, sagas::link_domains(std::move(all)));

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "protocols/rpc/contract_nodes.hpp"
+#include "tools/server/lua/defined/core/script_log.hpp"
 #include "tools/server/lua/defined/lua_files.hpp"
 #include "tools/server/node/config/config.hpp"
 #include "tools/server/node/data_folder/stored_contracts.hpp"
@@ -20,18 +21,22 @@ result<std::vector<std::string>> parse_lua_files(const std::vector<std::string>&
 }
 
 result<std::vector<domain>> load_lua(const tools::node_config& config, const std::vector<domain>& compiled,
-                                     const runtime::note_handler&) {
-  const auto& files = config.of<lua_settings>().files;
+                                     const runtime::note_handler& notes) {
+  const auto& files = lua_files_of(config);
   if (files.empty()) return std::vector<domain>();
   // The node would refuse what it misreads by itself, but in the words of numbers that nobody has written.
   const auto stored = tools::read_stored_contracts(config.node.data_dir).value_or(nullptr);
-  if (!stored) return domains_of_files(files, compiled);
+  if (!stored) return domains_of_files(files, compiled, {}, with_log_rate_limit(notes));
   auto earlier = stored->aggregates();
   std::erase_if(earlier, [&](const auto* contract) { return belongs_to_app_that_is_off(compiled, *contract); });
-  return domains_of_files(files, compiled, earlier);
+  return domains_of_files(files, compiled, earlier, with_log_rate_limit(notes));
 }
 
 }  // namespace
+
+const std::vector<std::string>& lua_files_of(const tools::node_config& config) {
+  return config.of<lua_settings>().files;
+}
 
 tools::domain_source lua_source() {
   config::table settings = config::table_of<lua_settings>("lua").key(

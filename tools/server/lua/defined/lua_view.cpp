@@ -13,6 +13,7 @@
 #include "tools/server/lua/defined/core/contract_writer.hpp"
 #include "tools/server/lua/defined/core/declared_values.hpp"
 #include "tools/server/lua/defined/core/pure_functions.hpp"
+#include "tools/server/lua/defined/core/script_log.hpp"
 #include "tools/server/lua/defined/view_rows.hpp"
 #include "tools/server/lua/interpreter/convert.hpp"
 
@@ -61,6 +62,7 @@ class lua_query final : public runtime::query_handler {
     view_rows rows{
         .type = *of_->row, .tenant = tenant, .windows = of_->windows, .now = from.now, .asked = table_.get()};
     bytes found;
+    const log_scope logging({});
     const auto done = of_->functions->run([&](lua_State* in) {
       ask(in, asked, rows, from);
       if (lua_isnil(in, 1))
@@ -136,6 +138,7 @@ class lua_view final : public runtime::projection {
                    .windows = of_->windows,
                    .now = event.at,
                    .changed = &changed};
+    const log_scope logging(event.entity.text());
     auto done = of_->functions->run([&](lua_State* in) {
       push_rows(in, rows);
       pure_functions::push(in, {"on", on->key});

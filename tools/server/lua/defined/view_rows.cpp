@@ -1,15 +1,12 @@
-// A key is the tenant and a slash, its parts, and a dot. Parts sort as their values do, and none begins another:
-//
-//   i, eight bytes     a whole number or an instant
-//   t, bytes, 0, 1     a text, whose own zero bytes are 0, 255
 #include "tools/server/lua/defined/view_rows.hpp"
 
 #include <bitvelocity/rows.hpp>
 #include <lua.hpp>
 
 #include "runtime/common/calendar.hpp"
-#include "runtime/common/listing.hpp"
 #include "tools/server/lua/defined/core/messages.hpp"
+#include "tools/server/lua/defined/row_keys.hpp"
+#include "tools/server/lua/defined/row_scans.hpp"
 #include "tools/server/lua/interpreter/convert.hpp"
 #include "tools/server/lua/interpreter/sandbox/functions.hpp"
 #include "tools/server/lua/interpreter/sandbox/machine.hpp"
@@ -18,7 +15,6 @@
 namespace bv::repl {
 namespace {
 
-constexpr std::size_t key_bytes_max = 1000;
 /// To get at a row takes as long as so many instructions, and one more for each of its bytes.
 constexpr std::uint64_t steps_a_row = 500;
 /// The same for a window of a result, and for a pane that is looked up.
@@ -37,35 +33,8 @@ view_rows& rows_of(lua_State* in) {
   return *rows;
 }
 
-void append_key_part(bytes& key, lua_State* in, int index) {
-  const auto moment = instant_at(in, index);
-  if (moment || lua_isinteger(in, index) != 0) {
-    const auto number = static_cast<std::uint64_t>(moment ? moment->ns : lua_tointeger(in, index));
-    key += 'i' + common::ascending(number ^ (std::uint64_t{1} << 63));
-  } else if (lua_type(in, index) == LUA_TSTRING) {
-    key += 't';
-    for (const char c : text_at(in, index).substr(0, key_bytes_max)) key.append(1, c).append(c == 0 ? "\xff" : "");
-    key.append("\0\1", 2);
-  } else {
-    raise_invalid(in, "wrong_type",
-                  std::string("a key must be a string, an integer, an instant, or a list of them; not ") +
-                      luaL_typename(in, index));
-  }
-  if (key.size() > key_bytes_max)
-    raise_invalid(in, "too_long", "a key must not exceed " + std::to_string(key_bytes_max) + " bytes");
-}
-
 /// What keys begin with whose first parts are the method's first argument.
-bytes prefix_given(lua_State* in, const view_rows& rows) {
-  auto key = bytes(rows.tenant) + '/';
-  if (!lua_istable(in, 2)) append_key_part(key, in, 2);
-  for (lua_Unsigned i = 1; lua_istable(in, 2) && i <= lua_rawlen(in, 2); ++i) {
-    lua_rawgeti(in, 2, static_cast<lua_Integer>(i));
-    append_key_part(key, in, -1);
-    lua_pop(in, 1);
-  }
-  return key;
-}
+bytes prefix_given(lua_State* in, const view_rows& rows) { return with_key_parts(bytes(rows.tenant) + '/', in, 2); }
 
 bytes key_given(lua_State* in, const view_rows& rows) { return prefix_given(in, rows) + '.'; }
 
@@ -101,67 +70,13 @@ int remove_row(lua_State* in) {
   return 0;
 }
 
-/// Leaves the rows, the prefix and the function `where`, or nil, on the stack.
-common::index_range range_given(lua_State* in, const view_rows& rows) {
-  if (!rows.asked)
-    raise_invalid(in, "not_allowed", "only queries can list rows; an event handler must get them by key");
-  common::index_range range{prefix_given(in, rows)};
-  lua_settop(in, 3);
-  if (lua_isnil(in, 3)) return range;
-  luaL_checktype(in, 3, LUA_TTABLE);
-  for (lua_pushnil(in); lua_next(in, 3) != 0; lua_pop(in, 1))
-    if (const auto name = lua_type(in, -2) == LUA_TSTRING ? text_at(in, -2) : ""; name == "descending")
-      range.descending = lua_toboolean(in, -1) != 0;
-    else if (name != "where")
-      raise_invalid(in, "unknown_field",
-                    "rows are listed with `descending` and `where`, not `" + std::string(name) + "`");
-  lua_getfield(in, 3, "where");
-  lua_replace(in, 3);
-  return range;
-}
-
-/// Pushes a list of rows; gives the cursor of what comes after them.
-std::optional<std::string> push_listed(lua_State* in, const view_rows& rows, const std::optional<std::string>& cursor,
-                                       std::size_t limit) {
-  const auto range = range_given(in, rows);
-  lua_newtable(in);
-  lua_Integer count = 0;
-  const auto take = [&](const common::index_entry& entry) -> result<bool> {
-    push_row(in, rows, entry.value);
-    if (!lua_isnil(in, 3)) {
-      lua_pushvalue(in, 3);
-      lua_pushvalue(in, -2);
-      lua_call(in, 1, 1);
-      const bool wanted = lua_toboolean(in, -1) != 0;
-      lua_pop(in, wanted ? 1 : 2);
-      if (!wanted) return false;
-    }
-    lua_rawseti(in, -2, ++count);
-    return true;
-  };
-  return value_or_raise(in, common::fill_page(*rows.asked, range, range.descending ? 'd' : 'a', cursor, limit, take));
-}
-
 int list_rows(lua_State* in) {
-  if (push_listed(in, rows_of(in), {}, common::rows_per_request_max))
-    raise(in, {error_kind::too_large,
-               "script_limit",
-               "rows:list scans " + std::to_string(common::rows_per_request_max) +
-                   " rows at most: use rows:page, or keep totals in a row",
-               {}});
+  push_row_list(in, rows_of(in));
   return 1;
 }
 
 int page_of_rows(lua_State* in) {
-  const auto& rows = rows_of(in);
-  if (rows.asked && rows.limit == 0)
-    raise_invalid(in, "not_allowed", "a query with its own `answer` cannot be paginated: use rows:list");
-  const auto next = push_listed(in, rows, rows.cursor, rows.limit);
-  lua_createtable(in, 0, 3);
-  lua_insert(in, -2);
-  lua_setfield(in, -2, "items");
-  next ? push_text(in, *next) : lua_pushnil(in);
-  lua_setfield(in, -2, "next_cursor");
+  push_row_page(in, rows_of(in));
   return 1;
 }
 

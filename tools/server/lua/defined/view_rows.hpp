@@ -23,10 +23,11 @@ struct view_rows {
   std::string_view tenant;
   const window_series_by_name& windows;
   timestamp now;                                    ///< when the event was recorded, or the time of the query
-  runtime::projection_rows* changed = nullptr;      ///< for an event: get, put, remove
+  runtime::projection_rows* changed = nullptr;      ///< for an event: get, list, put, remove
   const runtime::projection_view* asked = nullptr;  ///< for a query: get, list, page
   std::size_t limit = 0;                            ///< of a page; 0: the query answers something else
   std::optional<std::string> cursor = {};
+  std::size_t scanned_rows = 0, scanned_bytes = 0;  ///< by this call
 };
 
 /// Pushes the `rows` of scripts. They are those that were last pushed on this machine, whoever has kept a function of

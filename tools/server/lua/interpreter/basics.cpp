@@ -8,6 +8,8 @@
 #include "tools/server/lua/interpreter/library.hpp"
 #include "tools/server/lua/interpreter/sandbox/errors.hpp"
 #include "tools/server/lua/interpreter/sandbox/functions.hpp"
+#include "tools/server/lua/interpreter/sandbox/prelude.hpp"
+#include "tools/server/lua/interpreter/sandbox/sandbox.hpp"
 #include "tools/server/lua/interpreter/values/helpers.hpp"
 #include "tools/server/lua/interpreter/values/json_codec.hpp"
 
@@ -63,6 +65,13 @@ int print(lua_State* in) {
 }
 
 }  // namespace
+
+void open_checks(lua_State* in) {
+  load_without_lines(in, checks, "=checks");
+  lua_newtable(in);
+  set_functions(in, {{"fail", fail}, {"raw", raw}, {"text", text}});
+  lua_call(in, 1, 0);
+}
 
 void open_basics(lua_State* in) {
   lua_register(in, "print", print);

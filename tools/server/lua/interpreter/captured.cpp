@@ -8,11 +8,15 @@
 #include <filesystem>
 #include <lua.hpp>
 #include <map>
+#include <set>
 #include <utility>
 
 #include "tools/server/lua/interpreter/sandbox/errors.hpp"
 #include "tools/server/lua/interpreter/sandbox/machine.hpp"
 #include "tools/server/lua/interpreter/sandbox/sandbox.hpp"
+#include "tools/server/lua/interpreter/sources/function_source.hpp"
+#include "tools/server/lua/interpreter/sources/modules.hpp"
+#include "tools/server/lua/interpreter/sources/variables.hpp"
 #include "tools/server/lua/interpreter/values/helpers.hpp"
 #include "tools/server/lua/interpreter/values/json_codec.hpp"
 #include "tools/server/lua/interpreter/values/values.hpp"
@@ -23,72 +27,6 @@ namespace {
 constexpr int captured_depth_max = 16;
 constexpr std::size_t captured_locals_max = 150;  // a function of Lua has 200
 constexpr std::size_t captured_bytes_max = std::size_t{4} << 20;
-
-int append_piece(lua_State*, const void* piece, std::size_t size, void* to) {
-  static_cast<std::string*>(to)->append(static_cast<const char*>(piece), size);
-  return 0;
-}
-
-/// What the function at the top of the stack is compiled to.
-std::string compiled(lua_State* in) {
-  std::string code;
-  lua_dump(in, append_piece, &code, 1);
-  return code;
-}
-
-/// The same of the function that a chunk returns; empty if it is none.
-std::string compiled(lua_State* in, const std::string& chunk) {
-  const int top = lua_gettop(in);
-  std::string code;
-  if (load_text(in, chunk, "=source") == LUA_OK && lua_pcall(in, 0, 1, 0) == LUA_OK && lua_isfunction(in, -1))
-    code = compiled(in);
-  lua_settop(in, top);
-  return code;
-}
-
-/// Where each line of the text begins.
-std::size_t line_at(std::string_view text, int line) {
-  std::size_t at = 0;
-  while (--line > 0 && at != text.npos) at = text.find('\n', at) == text.npos ? text.npos : text.find('\n', at) + 1;
-  return at;
-}
-
-/// Whether the text, put where it stood and with the same locals around it, is compiled to the same. Three bytes for
-/// each local say where it lay; they are told by the one in their middle, which moves when the locals do.
-bool is_source(lua_State* in, const std::string& text, int line, const std::string& locals, const std::string& code) {
-  const auto rest = std::string(static_cast<std::size_t>(line - 1), '\n') + " return " + text;
-  auto here = compiled(in, "local _ENV" + locals + rest);
-  if (here.size() != code.size()) return false;
-  const auto moved = compiled(in, "local _BEFORE, _ENV" + locals + rest);
-  if (moved.size() != code.size()) return false;
-  for (std::size_t i = 1; i + 1 < code.size(); ++i)
-    if (here[i] != moved[i]) {
-      here.replace(i - 1, 3, code, i - 1, 3);
-      ++i;
-    }
-  return here == code;
-}
-
-/// The text of the function at the top of the stack, without its name; empty if it is not found. Lua knows only its
-/// lines: of what stands there, the part that is compiled to the same is it.
-std::string source_of(lua_State* in, const lua_Debug& at, std::string_view chunk, const std::string& locals) {
-  const auto code = compiled(in);
-  // What was loaded from a text has that for its name.
-  const std::string_view text = at.source[0] == '=' || at.source[0] == '@' ? chunk : at.source;
-  constexpr std::string_view begins = "function", ends = "end";
-  const auto first = line_at(text, at.linedefined), after_first = std::min(text.find('\n', first), text.size());
-  const auto last = line_at(text, at.lastlinedefined), after_last = std::min(text.find('\n', last), text.size());
-  if (at.linedefined <= 0 || first == text.npos || last == text.npos) return {};
-  for (auto from = text.find(begins, first); from < after_first; from = text.find(begins, from + 1)) {
-    const auto open = text.find('(', from);
-    for (auto to = text.find(ends, std::max(open, last)); to < after_last; to = text.find(ends, to + 1)) {
-      machine::of(in).check(in);
-      auto found = std::string(begins).append(text.substr(open, to + ends.size() - open));
-      if (is_source(in, found, at.linedefined, locals, code)) return found;
-    }
-  }
-  return {};
-}
 
 std::string text_literal(std::string_view text) {
   std::string made = "\"";
@@ -110,16 +48,22 @@ std::string real_literal(double number) {
   return text.find_first_of(".e") == text.npos ? text + ".0" : text;
 }
 
-/// Lines of a chunk, and for each the one of the script that it came from.
+/// Where a line was written. The module is empty for the main file, and the line is 0 for generated text.
+struct line_origin {
+  int line = 0;
+  std::string_view module = {};
+};
+
+/// Lines of a chunk, each with its origin.
 struct captured_piece {
   std::string text;
-  std::vector<int> lines{0};
+  std::vector<line_origin> lines{line_origin{}};
 
-  void add(std::string_view more, int first_line = 0) {
-    if (first_line > 0) lines.back() = first_line;
+  void add(std::string_view more, line_origin origin = {}) {
+    if (origin.line > 0) lines.back() = origin;
     text += more;
     for (const char c : more)
-      if (c == '\n') lines.push_back(first_line > 0 ? ++first_line : 0);
+      if (c == '\n') lines.push_back({origin.line > 0 ? ++origin.line : 0, origin.module});
   }
   /// At the beginning of a line.
   void add(const captured_piece& more) {
@@ -129,9 +73,13 @@ struct captured_piece {
   }
 };
 
+using name_set = std::set<std::string, std::less<>>;
+
 class capture {
  public:
-  capture(lua_State* in, std::string_view chunk) : in_(in), chunk_(chunk) {}
+  /// No local gets one of the `reserved` names.
+  capture(lua_State* in, std::string_view chunk, name_set reserved)
+      : in_(in), chunk_(chunk), modules_(module_loader::of(in)), reserved_(std::move(reserved)) {}
 
   rules_text of(int index) {
     captured_piece returned, all;
@@ -142,13 +90,29 @@ class capture {
     for (const auto& [name, one] : locals_) names += (names.empty() ? "local " : ", ") + name;
     if (!names.empty()) all.add(names + "\n");
     for (const auto& [name, one] : locals_) all.add(one.given);
+    all.add(aliases_);
     all.add(returned);
-    return {std::move(all.text), std::move(file_), std::move(all.lines)};
+    rules_text rules{std::move(all.text), std::move(file_)};
+    rules.lines.reserve(all.lines.size());
+    for (const auto& [line, module] : all.lines) {
+      if (!module.empty()) rules.modules.emplace(rules.lines.size(), module);
+      rules.lines.push_back(line);
+    }
+    return rules;
+  }
+
+  /// After of(): the locals that may hide a global from the functions of another file.
+  [[nodiscard]] name_set hiding_locals() const {
+    name_set names;
+    for (const auto& [name, module] : other_variables_)
+      if (const auto found = locals_.find(name); found != locals_.end() && found->second.module != module)
+        names.insert(name);
+    return names;
   }
 
  private:
   struct local {
-    const void* variable;
+    std::string_view module;
     captured_piece given;
   };
 
@@ -199,23 +163,29 @@ class capture {
     if (!functions_only && lua_getmetatable(in_, index) != 0)
       refuse(where, "handlers can't use '" + where + "': it is not a plain table");
     luaL_checkstack(in_, 12, nullptr);
-    std::map<std::string, captured_piece> members;  // Lua's own order differs from run to run
-    for (lua_pushnil(in_); lua_next(in_, index) != 0; lua_pop(in_, 1)) {
+    // Lua's own order differs from run to run, and the names of locals depend on the order.
+    std::map<std::string, lua_Integer> members;
+    lua_newtable(in_);
+    const int values = lua_gettop(in_);
+    lua_Integer count = 0;
+    for (lua_pushnil(in_); lua_next(in_, index) != 0; lua_rawseti(in_, values, ++count))
+      if (!functions_only || lua_isfunction(in_, -1) || lua_istable(in_, -1))
+        spend(members.emplace(key_of(values + 1, where), count + 1).first->first.size(), where);
+    to.add("{\n");
+    for (const auto& [key, position] : members) {
+      lua_rawgeti(in_, values, position);
       const int at = lua_gettop(in_);
-      if (functions_only && !lua_isfunction(in_, at) && !lua_istable(in_, at)) continue;
-      const auto key = key_of(at - 1, where);
       const auto place = where + (where.empty() || key.starts_with('[') ? "" : ".") + key;
-      spend(key.size(), where);
       captured_piece made;
       made.add(std::string(2 * static_cast<std::size_t>(depth + 1), ' ') + key + " = ");
       const auto before = functions_;
       functions_only&& lua_istable(in_, at) ? table(made, at, place, depth + 1, true)
                                             : value(made, at, place, depth + 1);
       made.add(",\n");
-      if (!functions_only || functions_ > before) members.emplace(key, std::move(made));
+      if (!functions_only || functions_ > before) to.add(made);
+      lua_pop(in_, 1);
     }
-    to.add("{\n");
-    for (const auto& [key, one] : members) to.add(one);
+    lua_pop(in_, 1);
     to.add(std::string(2 * static_cast<std::size_t>(depth), ' ') + "}");
   }
 
@@ -238,38 +208,52 @@ class capture {
     lua_getinfo(in_, ">S", &at);
     if (const std::string_view from = at.source; from == "=[C]" || from == "=?")
       return to.add(name_in_library(index, where));
-    std::string names;
+    const auto* const module_file = modules_ ? modules_->find(at.source) : nullptr;
+    const auto module = module_file ? std::string_view(module_file->name) : "";
+    new_names renamed;
+    name_set upvalues;
     for (int i = 1; const char* const name = lua_getupvalue(in_, index, i); ++i) {
       if (std::string_view(name) != "_ENV") {
-        names.append(", ").append(name);
-        keep_local(name, lua_upvalueid(in_, index, i));
+        const auto& kept = *upvalues.insert(keep_local(name, lua_upvalueid(in_, index, i), module)).first;
+        if (kept != name) renamed.emplace(name, kept);
       }
       lua_pop(in_, 1);
     }
     lua_pushvalue(in_, index);
-    const auto text = source_of(in_, at, chunk_, names);
+    const auto text = function_source(in_, module_file ? module_file->text : chunk_, renamed);
     lua_pop(in_, 1);
     if (text.empty())
-      refuse(where, "write " + where +
-                        " = function(…) … end in the same file or chunk as the definition; it must not be a method or "
-                        "use a <const> local");
+      refuse(where, std::string(at.short_src) + ":" + std::to_string(at.linedefined) + ": write " + where +
+                        " = function(…) … end in the definition's file or chunk, or in a module; it must not come "
+                        "from elsewhere or use a <const> local");
     spend(text.size(), where);
-    if (at.source[0] == '@') file_ = std::filesystem::path(at.source + 1).filename().string();
-    to.add(text, at.source[0] == '@' ? at.linedefined : 0);
+    for (const auto variable : variables_in(text))
+      if (!upvalues.contains(variable)) other_variables_.emplace(variable, module);
+    if (at.source[0] == '@' && !module_file) file_ = std::filesystem::path(at.source + 1).filename().string();
+    to.add(text, {at.source[0] == '@' ? at.linedefined : 0, module});
   }
 
-  /// Its value is at the top of the stack.
-  void keep_local(const std::string& name, const void* variable) {
-    const auto [kept, fresh] = locals_.try_emplace(name, local{variable, {}});
-    if (kept->second.variable != variable)
-      refuse(name, "its functions use two different locals called '" + name + "': give one of them another name");
-    if (!fresh) return;
+  /// Its value is at the top of the stack. Returns its name in the chunk.
+  std::string keep_local(const std::string& written, const void* variable, std::string_view module) {
+    if (const auto known = names_.find(variable); known != names_.end()) return known->second;
+    const auto original = without_name_suffixes(written);
+    auto name = original;
+    for (int number = 2; locals_.contains(name) || reserved_.contains(name); ++number)
+      name = with_name_suffix(original, number);
+    names_.emplace(variable, name);
+    auto& given = locals_.try_emplace(name, local{module, {}}).first->second.given;
     if (locals_.size() > captured_locals_max)
-      refuse(name, "its functions use more than " + std::to_string(captured_locals_max) + " locals");
-    auto& given = kept->second.given;
+      refuse(original, "its functions use more than " + std::to_string(captured_locals_max) + " locals");
+    // All files that require a module share one copy of its table.
+    if (modules_ && modules_->is_module_table(in_, -1))
+      if (const auto [holder, is_first] = module_holders_.try_emplace(lua_topointer(in_, -1), name); !is_first) {
+        aliases_ += name + " = " + holder->second + "\n";
+        return name;
+      }
     given.add(name + " = ");
-    value(given, -1, name, 0);
+    value(given, -1, original, 0);
     given.add("\n");
+    return name;
   }
 
   /// local insert = table.insert
@@ -304,15 +288,26 @@ class capture {
 
   lua_State* const in_;
   const std::string_view chunk_;
+  const module_loader* const modules_;
+  const name_set reserved_;
   std::map<std::string, local> locals_;
-  std::string file_;
+  std::map<const void*, std::string> names_;           ///< of the locals, by the identity of their variable
+  std::map<const void*, std::string> module_holders_;  ///< the first local that has each module's table
+  /// Variables that functions use besides their upvalues, each with the function's module.
+  std::set<std::pair<std::string, std::string_view>> other_variables_;
+  std::string file_, aliases_;
   std::size_t functions_ = 0, size_bytes_ = 0;
 };
 
 }  // namespace
 
 rules_text capture_functions(lua_State* in, int index, std::string_view chunk) {
-  return capture(in, chunk).of(lua_absindex(in, index));
+  index = lua_absindex(in, index);
+  capture first(in, chunk, {});
+  auto rules = first.of(index);
+  auto hiding = first.hiding_locals();
+  if (hiding.empty()) return rules;
+  return capture(in, chunk, std::move(hiding)).of(index);
 }
 
 }  // namespace bv::repl

@@ -60,6 +60,9 @@ void open_events(lua_State* in);       ///< events.cpp: streams of events
 void open_help(lua_State* in);         ///< help.cpp
 void open_definitions(lua_State* in);  ///< definition.cpp: aggregates, read models and sagas written in Lua
 
+/// basics.cpp: defines the globals of checks.lua. It needs no environment.
+void open_checks(lua_State* in);
+
 /// extension.cpp: what this session has besides.
 void open_extension(lua_State* in);
 

@@ -12,6 +12,7 @@
 #include "tools/server/lua/interpreter/sandbox/errors.hpp"
 #include "tools/server/lua/interpreter/sandbox/prelude.hpp"
 #include "tools/server/lua/interpreter/sandbox/sandbox.hpp"
+#include "tools/server/lua/interpreter/sources/modules.hpp"
 #include "tools/server/lua/interpreter/values/helpers.hpp"
 #include "tools/server/lua/interpreter/values/values.hpp"
 
@@ -79,6 +80,7 @@ struct session::parts : environment {
   using environment::environment;
   std::set<std::string, std::less<>> at_first;  ///< names of globals before any chunk
   std::atomic<bool> running = false;
+  module_loader modules{options.module_directory.value_or("")};
 };
 
 session::session(rpc::node_client& node, session_options how) : parts_(std::make_unique<parts>(node, std::move(how))) {
@@ -86,6 +88,7 @@ session::session(rpc::node_client& node, session_options how) : parts_(std::make
     open_sandbox(in, parts_->options.unsafe);
     open_values(in);
     open_helpers(in);
+    if (parts_->options.module_directory) parts_->modules.open(in);
     load_without_lines(in, prelude, "=prelude");
     lua_newtable(in);
     open_basics(in);
@@ -94,6 +97,7 @@ session::session(rpc::node_client& node, session_options how) : parts_(std::make
     open_events(in);
     open_help(in);
     open_definitions(in);
+    open_checks(in);
     lua_call(in, 1, 0);
     open_extension(in);
     set_arguments(in, parts_->options.arguments);

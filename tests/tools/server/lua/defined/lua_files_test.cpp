@@ -95,6 +95,8 @@ TEST_CASE("lua files: rules take the locals with them that they use") {
                    "on.twice(on['end'][1])") == R"({"told":"7777"})");
   CHECK(told_twice("local one, two = function() return 1 end, function() return 2 end", "two() .. one()") ==
         R"({"told":"2121"})");
+  CHECK(told_twice("local function by(n) return function() return n end end local a, b = by(1), by(2)", "a() .. b()") ==
+        R"({"told":"1212"})");
 }
 
 TEST_CASE("lua files: what rules assign to is forgotten after each call") {
@@ -121,9 +123,6 @@ TEST_CASE("lua files: what can't be taken is told with its place") {
   CHECK_HAS(fault_of_script(tally + tally), "the aggregate tally is defined already, at ");
   CHECK_HAS(fault_of_script(teller("local t = {} t.t = t", "t")), "one contains itself");
   CHECK_HAS(fault_of_script(teller("local n <const> = 5", "n")), "or use a <const> local");
-  CHECK_HAS(fault_of_script(teller("local function by(n) return function() return n end end local a, b = by(1), by(2)",
-                                   "a() + b()")),
-            "two different locals called 'n'");
   CHECK_HAS(fault_of_script("aggregate('a', {decide = function() end, evolves = function() end})"),
             "is `evolves` meant to be it?");
   for (const std::string compared : {"return e[1] == 'was_put'", "local what = e[1] return what ~= 'was_put'"})

@@ -79,7 +79,7 @@ TEST_CASE("lua views: a query that fails tells why") {
 
 TEST_CASE("lua views: an event that fails stops its read model, and nothing else") {
   for (const auto& [body, told] : {std::pair{"rows:put('k', {m = 1})", "rules.lua:3: is not a field of NumbersRow"},
-                                   {"rows:list('k')", "only queries can list rows"},
+                                   {"rows:page('k')", "an event handler cannot be paginated"},
                                    {"for i = 1, 1e9 do rows:put(i, {}) end", "script_limit"}}) {
     scripted_node on(numbers(asking("return rows:page({})"), body));
     on.add("a", 1);

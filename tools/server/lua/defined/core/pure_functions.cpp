@@ -13,9 +13,11 @@
 #include "base/text/utf8.hpp"
 #include "runtime/handler_fault.hpp"
 #include "tools/server/lua/defined/core/rules_prelude.hpp"
+#include "tools/server/lua/defined/core/script_log.hpp"
 #include "tools/server/lua/interpreter/captured.hpp"
 #include "tools/server/lua/interpreter/sandbox/errors.hpp"
 #include "tools/server/lua/interpreter/sandbox/sandbox.hpp"
+#include "tools/server/lua/interpreter/sources/variables.hpp"
 #include "tools/server/lua/interpreter/values/helpers.hpp"
 #include "tools/server/lua/interpreter/values/values.hpp"
 
@@ -144,10 +146,11 @@ void mark_file_global(rules_text& rules, std::string_view name) {
 
 void pure_functions::tolerate_file_globals(lua_State* in) { set_tolerant(in, true); }
 
-void open_pure_lua(lua_State* in) {
+void open_pure_lua(lua_State* in, void (*open_trusted)(lua_State*)) {
   open_sandbox(in, false);
   open_values(in);
   open_helpers(in);
+  if (open_trusted) open_trusted(in);
   load_without_lines(in, rules_prelude, "=rules");
   lua_call(in, 0, 1);
   lua_rawsetp(in, LUA_REGISTRYINDEX, &replayable_key);
@@ -189,6 +192,11 @@ result<std::unique_ptr<machine>> pure_functions::make_machine(script_bounds limi
   BV_TRY(made->run([this](lua_State* in) {
     open_pure_lua(in);
     lua_register(in, "reject", reject);
+    push_helpers(in);
+    lua_pushlightuserdata(in, const_cast<pure_functions*>(this));
+    lua_pushcclosure(in, write_log, 1);
+    lua_setfield(in, -2, "log");
+    lua_pop(in, 1);
     blame_line(in, 0);  // creates the slot, so that setting it never allocates
     if (open_) open_(in);
     guard_globals(in, rules_.text);
@@ -201,6 +209,19 @@ result<std::unique_ptr<machine>> pure_functions::make_machine(script_bounds limi
     lua_rawsetp(in, LUA_REGISTRYINDEX, &globals_key);
   }));
   return made;
+}
+
+/// log(…). The upvalue is the pure_functions.
+int pure_functions::write_log(lua_State* in) {
+  const auto& functions = *static_cast<const pure_functions*>(lua_touserdata(in, lua_upvalueindex(1)));
+  lua_Debug caller{};
+  for (int level = 1; caller.currentline <= 0 && lua_getstack(in, level, &caller) != 0; ++level)
+    lua_getinfo(in, "l", &caller);
+  auto line =
+      functions.source_at(static_cast<std::size_t>(std::max(caller.currentline, 0))) + ": " + log_text_of_arguments(in);
+  make_tellable(line);
+  log_scope::write(functions.rules_.log, line);
+  return 0;
 }
 
 result<void> pure_functions::run(const work& what) const {
@@ -224,8 +245,9 @@ result<void> pure_functions::run_on(machine& lua, const work& what) const {
 
 std::string pure_functions::source_at(std::size_t line) const {
   const bool from_file = line > 0 && line <= rules_.lines.size() && rules_.lines[line - 1] > 0;
-  return from_file ? rules_.file + ":" + std::to_string(rules_.lines[line - 1])
-                   : chunk_name_ + ":" + std::to_string(line);
+  if (!from_file) return chunk_name_ + ":" + std::to_string(line);
+  const auto module = rules_.modules.find(line - 1);
+  return (module == rules_.modules.end() ? rules_.file : module->second) + ":" + std::to_string(rules_.lines[line - 1]);
 }
 
 bool pure_functions::push(lua_State* in, std::initializer_list<std::variant<std::string_view, int>> path) {
@@ -295,7 +317,10 @@ error pure_functions::for_the_author(error raised, std::int64_t handler_line) co
     const auto* const end = std::from_chars(message.data() + begins.size(), message.data() + message.size(), line).ptr;
     if (line > 0) message.replace(0, static_cast<std::size_t>(end - message.data()), source_at(line));
   }
-  if (raised.code == "script_failed" && message.find("a nil value (global '") != message.npos)
+  if (raised.code == "script_failed") message = without_name_suffixes(std::move(message));
+  if (raised.code == "script_failed" && message.ends_with("a nil value (global 'require')"))
+    message += "; call require outside handlers, and keep its result in a local";
+  else if (raised.code == "script_failed" && message.find("a nil value (global '") != message.npos)
     message += "; handlers can use only locals declared before them, and no clock, randomness or actors";
   for (auto* text : {&raised.code, &message, &raised.context}) make_tellable(*text);
   return raised;

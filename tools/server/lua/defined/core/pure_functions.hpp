@@ -61,6 +61,7 @@ class pure_functions {
  private:
   pure_functions(std::string name, rules_text rules, work open)
       : chunk_name_(std::move(name) + ".lua"), rules_(std::move(rules)), open_(std::move(open)) {}
+  static int write_log(lua_State* in);
   result<std::unique_ptr<machine>> make_machine(script_bounds limits) const;
   [[nodiscard]] error for_the_author(error raised, std::int64_t handler_line) const;
 
@@ -77,7 +78,8 @@ void make_tellable(std::string& text);
 /// Records that the definition's file assigns this global. Handlers do not see its value, so reading it is an error.
 void mark_file_global(rules_text& rules, std::string_view name);
 
-/// Lua as rules have it: without clock, chance and anything outside.
-void open_pure_lua(lua_State* in);
+/// Lua as rules have it: without clock, chance and anything outside. `open_trusted` runs while pcall and metatables are
+/// still there.
+void open_pure_lua(lua_State* in, void (*open_trusted)(lua_State*) = nullptr);
 
 }  // namespace bv::repl

@@ -6,6 +6,7 @@
 
 #include "base/schema/json/json.hpp"
 #include "tools/server/lua/defined/core/declared_values.hpp"
+#include "tools/server/lua/defined/core/script_log.hpp"
 #include "tools/server/lua/defined/sagas/arguments.hpp"
 #include "tools/server/lua/defined/sagas/lua_workflow.hpp"
 #include "tools/server/lua/defined/sagas/start_options.hpp"
@@ -20,6 +21,7 @@ namespace json = boost::json;
 result<std::vector<sagas::call>> start_calls(const saga_script& script, const followed_event& trigger,
                                              const runtime::logged_event& event) {
   std::vector<sagas::call> calls;
+  const log_scope logging(event.entity.text());
   BV_TRY(script.functions->run([&](lua_State* in) {
     pure_functions::push(in, {"starts", trigger.key});
     push_member(in, trigger.of->event_root(), event.payload);

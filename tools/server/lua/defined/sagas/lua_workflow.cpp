@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "base/hash.hpp"
+#include "tools/server/lua/defined/core/script_log.hpp"
 #include "tools/server/lua/defined/sagas/arguments.hpp"
 #include "tools/server/lua/defined/sagas/workflow_run.hpp"
 #include "tools/server/lua/interpreter/convert.hpp"
@@ -163,6 +164,9 @@ class lua_workflow_session final : public sagas::workflow_session {
   /// Resumes the coroutine on top of the stack. Sets `context.decision`, or raises the function's error.
   void execute(lua_State* in, workflow_context& context) const {
     set_workflow_context(in, context);
+    const log_scope logging(run_.text(), [&] {
+      return context.state.replans || context.progress.replay.position() < context.state.history.size();
+    });
     auto* const coroutine = lua_tothread(in, -1);
     int results = 0;
     const int status = lua_resume(coroutine, in, lua_status(coroutine) == LUA_YIELD ? 0 : 2, &results);

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "tools/server/lua/defined/core/declared_values.hpp"
+#include "tools/server/lua/defined/core/script_log.hpp"
 #include "tools/server/lua/defined/sagas/arguments.hpp"
 #include "tools/server/lua/defined/sagas/step_options.hpp"
 #include "tools/server/lua/interpreter/convert.hpp"
@@ -42,6 +43,7 @@ struct listed_step {
 
   result<sagas::calls> calls_of(std::string_view key, const std::string& input, const sagas::story& so_far) const {
     sagas::calls made;
+    const log_scope logging(so_far.saga_id(), [&] { return key != compensation_key && !so_far.reason().empty(); });
     BV_TRY(script->functions->run([&](lua_State* in) {
       pure_functions::push(in, {"steps", position, key});
       push_json_text(in, input, script->input);

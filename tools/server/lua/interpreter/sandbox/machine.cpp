@@ -105,7 +105,7 @@ bool machine::protect(const std::function<void(lua_State*)>& work) {
 }
 
 void machine::rest() {
-  steps_ = 0;
+  steps_ = granted_steps_ = 0;
   worked_before_us_ = worked_us_upper_bound();
 }
 
@@ -124,11 +124,11 @@ void machine::charge_for_time() {
 
 search_budget machine::budget() const {
   constexpr std::uint64_t unlimited = std::uint64_t{1} << 60;
-  return {unsafe_ ? unlimited : bounds_.steps_max - std::min(bounds_.steps_max, steps_), &interrupted_};
+  return {unsafe_ ? unlimited : steps_left(), &interrupted_};
 }
 
 void machine::charge(lua_State* in, std::uint64_t steps) {
-  steps_ += std::min(steps, bounds_.steps_max + 1);
+  steps_ += std::min(steps, steps_max() + 1);
   on_count(in, nullptr);
 }
 
@@ -162,7 +162,7 @@ void machine::on_count(lua_State* in, lua_Debug* what) {
 /// Why the script must end now, if it must.
 machine::stop machine::due() const {
   if (interrupted_) return stop::interrupted;
-  return !unsafe_ && steps_ > bounds_.steps_max ? stop::steps : stop::none;
+  return !unsafe_ && steps_ > steps_max() ? stop::steps : stop::none;
 }
 
 /// Lua collects its garbage and asks again; only the second time it is final.

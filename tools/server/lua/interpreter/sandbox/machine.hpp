@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <atomic>
 #include <chrono>
 #include <cstddef>
@@ -50,6 +51,10 @@ class machine {
 
   /// The script has waited for something: it may go on as long again.
   void rest();
+  /// Raises the limit of instructions until the next rest().
+  void grant(std::uint64_t steps) { granted_steps_ += steps; }
+  /// The instructions until the limit.
+  [[nodiscard]] std::uint64_t steps_left() const { return steps_max() - std::min(steps_max(), steps_); }
   /// Calls `work`, which the node or the simulator does on the script's thread, and does not charge for its time.
   void run_uncharged(const std::function<void()>& work);
   /// For a search in a text; what it took is then charged for.
@@ -74,6 +79,7 @@ class machine {
   static void on_count(lua_State* in, lua_Debug* what);
   bool protect(const std::function<void(lua_State*)>& work);
   void charge_for_time();
+  [[nodiscard]] std::uint64_t steps_max() const { return bounds_.steps_max + granted_steps_; }
   [[nodiscard]] stop due() const;
   void* refuse();
   void hurry(lua_State* thread);
@@ -83,7 +89,7 @@ class machine {
   const bool unsafe_;
   lua_State* state_ = nullptr;
   std::size_t held_bytes_ = 0;
-  std::uint64_t steps_ = 0;
+  std::uint64_t steps_ = 0, granted_steps_ = 0;
   std::chrono::steady_clock::time_point looked_{};
   std::uint64_t worked_before_us_ = 0;  ///< the thread, when the script last waited, plus uncharged work
   stop stopped_ = stop::none;

@@ -37,12 +37,15 @@ int report_probe(lua_State* in) {
   return 0;
 }
 
+/// log(…) outside handlers, which may keep it in a local. Handlers get their own (script_log.hpp).
+int log_nothing(lua_State*) { return 0; }
+
 }  // namespace
 
 void open_helpers(lua_State* in) {
   lua_newtable(in);
   open_dates(in);
-  set_functions(in, {{"id_of_text", push_id_of_text}, {"sometimes", report_probe}});
+  set_functions(in, {{"id_of_text", push_id_of_text}, {"sometimes", report_probe}, {"log", log_nothing}});
   push_json_library(in);
   lua_setfield(in, -2, "json");
   lua_rawsetp(in, LUA_REGISTRYINDEX, &helpers_key);

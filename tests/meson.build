@@ -141,3 +141,6 @@ foreach program_name, parts : test_sources
     test(name, program, args: part, suite: unit['suite'], timeout: unit.get('timeout', 30), depends: unit.get('depends', []))
   endforeach
 endforeach
+
+# sagas/engine/released_runs_test.cpp parses these when it runs.
+released_saga_contract = files('released/1/7629ad82/schema/bv.capnp', 'released/1/7629ad82/schema/sagas/saga.capnp')

@@ -155,6 +155,7 @@ class reader {
   }
   std::string operator()(const sagas::run::child_restarted& fact) {
     now_.awaited_calls.clear();
+    if (now_.status == sagas::run::status::parked) return {};  // by a redrive
     return in(sagas::run::status::running, "restarts a child", fact.step);
   }
   std::string operator()(const sagas::run::compensation_planned& fact) {

@@ -93,16 +93,18 @@ class run_writer {
     trigger::event_match anchor{.type = "saga.started", .id_prefix = saga_.id};
     auto anchored_at = saga_.events.front().at;
     const recorded_run::step_event* previous = nullptr;
+    const sagas::run::event* cause = nullptr;  // the first event of the same command
     for (const auto& next : saga_.events) {
       const trigger timed{.at = std::max(in_whole_ms(next.at - all_.began), start_time() + signal_margin)};
       const auto when =
           has_unique_prefix ? trigger{.on_event = anchor, .then_after = in_whole_ms(next.at - anchored_at)} : timed;
-      const auto* cause = previous && previous->command_id == next.command_id ? &previous->event : nullptr;
+      const bool begins_record = !previous || previous->command_id != next.command_id || previous->at != next.at;
+      if (begins_record) cause = &next.event;
       previous = &next;
-      const auto* restarted = cause ? std::get_if<sagas::run::restarted>(cause) : nullptr;
+      const auto* restarted = std::get_if<sagas::run::restarted>(cause);
       if (const auto* signalled = std::get_if<sagas::run::signalled>(&next.event); signalled && restarted) {
         if (is_external(next)) add_restart(known, restarted->start, signalled->signal, timed);
-      } else if (is_external(next) && !(cause && std::holds_alternative<sagas::run::repaired>(*cause))) {
+      } else if (is_external(next) && (begins_record || !std::holds_alternative<sagas::run::repaired>(*cause))) {
         add_command(next.event, timed, when);
       }
       const auto& name = sagas::run::contract::reflection().events().at(next.event.index()).name;

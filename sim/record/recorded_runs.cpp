@@ -104,8 +104,7 @@ class run_reader {
     auto calls = sagas::calls_of_step(known_, saga_.id, state_, state_.current, compensating());
     if (calls)
       for (auto& one : *calls)
-        if (!one.asked.fault && !one.asked.needs_result)
-          open_.push_back({one.number, std::make_shared<sagas::call>(std::move(one.asked))});
+        if (!one.asked.fault) open_.push_back({one.number, std::make_shared<sagas::call>(std::move(one.asked))});
     return open_;
   }
 

@@ -105,6 +105,7 @@ foreach name, seconds : {
 endforeach
 subdir('mqtt')
 subdir('mistakes')
+subdir('repairs')
 # What it walks, the node itself tells.
 contract_elements = executable('contract_elements', 'contract_elements.cpp', include_directories: root_inc, dependencies: [client_dep, typed_dep, boost_dep])
 walk_environment = e2e_environment + {'BV_CONTRACT_ELEMENTS': contract_elements.full_path()}

@@ -56,8 +56,12 @@ class released_test(unittest.TestCase):
             packed.extractall(node.folder)
         node.start().close()
         node.settings.clear()
+        words = [binary(), "sagas", "check", "--data-dir", node.folder / "data"]
+        checked = subprocess.run(words, capture_output=True, text=True, timeout=60)
+        self.assertEqual(checked.stdout, "unfinished runs: 1 replayed, 0 would break\n", checked.stderr)
         kept = json.loads((release / "killed.json").read_text())
         self.compare(node.start(), kept)
+        self.finish_sagas(node, kept)
         self.go_on(node)
 
     def compare(self, node: Node, kept: dict) -> None:

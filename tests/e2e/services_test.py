@@ -202,7 +202,6 @@ class node_test(services_case):
                                    (Response(422, TOKEN.encode()), {"code": "http_422", "status": 422, "body": "[redacted]"}),
                                    (Response(401, TOKEN.encode()), {"code": "http_401"}),
                                    (Response(307, b"", {"Location": self.mock.url + "/elsewhere"}), {"code": "http_307"}),
-                                   (Response(200, b"x" * 65_537), {"code": "http_response_too_large"}),
                                    (None, {"code": "service_connection_lost"})]:
             self.respond_with(response)
             self.assertEqual(self.call("plain"), expected)

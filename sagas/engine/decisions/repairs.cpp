@@ -104,7 +104,7 @@ result<run::outcome> supplied_as_outcome(const call& asked, const std::string& j
 
 }  // namespace
 
-decision on(const definitions& known, run::state& now, const run::redrive&, const runtime::context& ctx) {
+decision on(const definitions& known, run::state& now, const run::redrive& cmd, const runtime::context& ctx) {
   if (now.status == run::status::unstarted) return unknown_saga();
   if (now.status != run::status::parked) return run::rejected("saga_not_parked", "only a parked saga can be redriven");
   const bool may_replan = now.is_workflow && check_cluster_after_0_3(ctx.known);
@@ -112,7 +112,8 @@ decision on(const definitions& known, run::state& now, const run::redrive&, cons
   unfolding out(now);
   if (may_replan && !compensates) restart_failed_children(now, out, ctx.now);
   out.happened(run::redriven{ctx.now, now.parked_while,
-                             may_replan && compensates && known.find(now.definition, now.version) != nullptr});
+                             may_replan && compensates && known.find(now.definition, now.version) != nullptr,
+                             cmd.reason});
   return out.take();
 }
 

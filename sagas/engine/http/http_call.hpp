@@ -20,8 +20,6 @@ inline constexpr std::size_t http_headers_max = 32;
 inline constexpr std::size_t http_headers_size_bytes_max = std::size_t{8} << 10;  ///< all names and values
 /// The default of saga_settings::response_size_bytes_max().
 inline constexpr std::size_t http_response_body_size_bytes_max = std::size_t{64} << 10;
-/// No result of classify_response() is larger.
-inline constexpr std::size_t http_response_size_bytes_max = std::size_t{76} << 10;
 
 using http_query = std::vector<std::pair<std::string, std::string>>;
 

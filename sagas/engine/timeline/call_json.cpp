@@ -211,7 +211,6 @@ bool call_renderer::admit(std::optional<std::string>& json) {
 }
 
 saga_timeline::bv_saga_call call_renderer::render(const call& request, const run::outcome* outcome) {
-  if (request.needs_result) return {.omitted = "the compensation is built from the call's result"};
   saga_timeline::bv_saga_call shown;
   shown.kind = call_kind_names.at(static_cast<std::size_t>(request.to));
   shown.target = entity_of(request);

@@ -69,7 +69,7 @@ std::vector<run::outcome> outcomes_of(const run::step_done& done) {
 }
 
 std::string entity_of(const call& request) {
-  if (request.fault || request.needs_result) return {};
+  if (request.fault) return {};
   if (targets_saga(request)) return std::string(saga_type_name) + "/" + saga_id(request.name, request.id);
   if (request.to == call::target::entity || request.to == call::target::state) return request.name + "/" + request.id;
   return {};

@@ -62,6 +62,70 @@ TEST_CASE("released runs: they finish from every status, under the command ids o
                                      "sale-parked#3.0a "});
 }
 
+/// Locks a bike, and then waits as its input says.
+workflow_decision released_trip(test_run& run) {
+  run.ask(command("bike", "b1", "lock"), command("bike", "b1", "unlock"));
+  if (run.input() == "signal") run.wait({"go"});
+  if (run.input() == "sleep") run.sleep(1h);
+  if (run.input() == "child") run.ask(child_run("trip", "signal", "signal"));
+  if (run.input() == "dock") run.ask(command("dock", "d1", "book"), command("dock", "d1", "free"));
+  return workflow_result{'"' + run.input() + '"'};
+}
+
+TEST_CASE("released runs: workflows of 7629ad82 finish from each kind of wait, and parked ones can be repaired") {
+  const auto folder = std::string(test::source_root()) + "/tests/released/1/7629ad82/schema";
+  const auto contracts = schema::parse_contracts(schema::read_schema_texts(folder, "protocols/schema").value()).value();
+  const auto planned_command = [](const std::string& step, const std::string& type, const std::string& id) {
+    const auto calls = R"([{"kind": "entity", "name": ")" + type + R"(", "id": ")" + id + R"("}])";
+    return R"({"stepPlanned": {"step": )" + step + R"(, "plan": {"signature": ")" + type + "/" + id +
+           R"(", "calls": )" + calls + R"(, "compensations": )" + calls + "}}}";
+  };
+  const auto after_lock = [&](const std::string& start, const strings& later) {
+    strings events{R"({"started": {"definition": "trip", "version": 1, )" + start + "}}",
+                   planned_command("0", "bike", "b1"), R"({"stepEnded": {"step": 0, "outcomes": [{"version": 1}]}})"};
+    events.insert(events.end(), later.begin(), later.end());
+    return events;
+  };
+  // The inputs are in base64.
+  const auto parked = after_lock(
+      R"("input": "ZG9jaw==")", {planned_command("1", "dock", "d1"),
+                                 R"({"compensationBegan": {"cause": "failure", "from": 1, "fault": {"code": "down"}}})",
+                                 R"({"parked": {"fault": {"code": "no_booking"}, "refused": [0]}})"});
+  const std::map<std::string, strings> journals{
+      {"trip-signal",
+       after_lock(R"("input": "c2lnbmFs", "follower": {"saga": "trip-child", "step": 1})",
+                  {R"({"stepPlanned": {"step": 1, "plan": {"signature": "wait for go", "signals": ["go"]}}})"})},
+      {"trip-sleep",
+       after_lock(
+           R"("input": "c2xlZXA=")",
+           {R"({"stepPlanned": {"step": 1, "plan": {"signature": "sleep", "until": "1971-01-01T01:00:00Z"}}})"})},
+      {"trip-child",
+       after_lock(R"("input": "Y2hpbGQ=")", {R"({"stepPlanned": {"step": 1, "plan": {"signature": "start trip-signal",
+                                     "calls": [{"kind": "saga", "name": "trip", "id": "signal"}]}}})",
+                                             R"({"sagasAwaited": {"calls": [0], "outcomes": [{}]}})"})},
+      {"trip-skipped", parked},
+      {"trip-redriven", parked}};
+  saga_world world({workflow_of("trip", released_trip)});
+  for (const auto& [id, events] : journals) {
+    std::vector<bytes> encoded;
+    encoded.reserve(events.size());
+    for (const auto& json : events)
+      encoded.push_back(schema::to_message(contracts.aggregates.at("saga").event_root(), json).value());
+    world.restore(id, encoded);
+  }
+  world.crash();
+  REQUIRE(world.tell("trip-signal", run::receive{"go", ""}));
+  REQUIRE(world.tell("trip-skipped", run::skip{"freed by hand", 0}));
+  REQUIRE(world.tell("trip-redriven", run::redrive{}));
+  world.run_for(2h);
+  for (const std::string wait : {"signal", "sleep", "child"})
+    CHECK(ending_of(world, "trip-" + wait) == "completed \"" + wait + '"');
+  for (const auto* id : {"trip-skipped", "trip-redriven"}) CHECK(ending_of(world, id) == "compensated down");
+  std::set<std::string> ids;
+  for (const auto& call : world.calls()) ids.insert(call.id);
+  CHECK(ids == std::set<std::string>{"trip-skipped#0.0u", "trip-redriven#1.0u.1", "trip-redriven#0.0u"});
+}
+
 struct cluster_at_level_5 final : runtime::facts {
   [[nodiscard]] std::optional<bytes> find(std::string_view, std::string_view key) const override {
     return key == runtime::feature_level_row ? std::optional<bytes>("5") : std::nullopt;

@@ -1,17 +1,22 @@
 #include "tools/cli/bv/client_commands.hpp"
 
+#include <unistd.h>
+
 #include <CLI/CLI.hpp>
 #include <iostream>
 #include <iterator>
 #include <memory>
 
 #include "base/schema/sagas/saga.hpp"
+#include "protocols/command_line/above_zero.hpp"
 #include "tools/cli/analytics/export_command.hpp"
 #include "tools/cli/bv/one_shot.hpp"
 #include "tools/cli/client/entity_commands.hpp"
 #include "tools/cli/client/events_command.hpp"
 #include "tools/cli/client/saga_commands.hpp"
 #include "tools/cli/client/saga_timeline.hpp"
+#include "tools/cli/sagas/check_command.hpp"
+#include "tools/cli/sagas/repair_commands.hpp"
 
 namespace bv::tools {
 namespace {
@@ -82,15 +87,50 @@ std::vector<std::string> saga_statuses() {
   return {status->enumeration->values.begin() + 1, status->enumeration->values.end()};  // the first is never seen
 }
 
+CLI::App* add_saga_check(CLI::App& sagas, invocation& call) {
+  struct check_request {
+    saga_check_options options;
+    std::string tenant;
+    double timeout_s = 10;
+    bool json = false;
+  };
+  const auto asked = std::make_shared<check_request>();
+  auto& options = asked->options;
+  options.where.of = call.of;
+  auto* check = sagas.add_subcommand(
+      "check", "Replay the unfinished runs against new code, and list those that would break. Changes nothing");
+  check->add_option("--config", options.config_file, "The config with the new code; default: the embedded config");
+  check->add_option("--definition", options.definition, "Check only the runs of this saga definition");
+  add_connection_options(*check, options.where);
+  auto* tenant =
+      check->add_option("--tenant", asked->tenant, "The tenant; default: the login's tenant, otherwise default");
+  check->add_option("--data-dir", options.data_dir, "Read the runs of all tenants from this directory, not from a node")
+      ->excludes("--connect")
+      ->excludes(tenant);
+  check->add_option("--timeout", asked->timeout_s, "Seconds to wait for a response of the node or of a handler")
+      ->check(above_zero("a number of seconds, such as 5"))
+      ->capture_default_str();
+  check->add_flag("--json", asked->json, "Print one JSON object per line, and the totals last");
+  check->callback([asked, &call] {
+    call.run = [asked] {
+      return run_saga_check(asked->options,
+                            manner_of_client(asked->options.where, asked->tenant, asked->timeout_s, asked->json));
+    };
+  });
+  return check;
+}
+
 void add_saga_subcommands(CLI::App& sagas, invocation& call) {
   const auto list_options = sagas.get_options();
   sagas.require_subcommand(0, 1);
-  const auto add = [&](const char* name, const char* about, client_action act) {
-    auto* command = add_client(sagas, name, about, call, std::move(act));
-    // The list's options would be ignored, and the command sent to another node than the intended one.
+  // The list's options would be ignored, and the command sent to another node than the intended one.
+  const auto without_list_options = [&](CLI::App* command) {
     for (auto* option : list_options)
       if (option != sagas.get_help_ptr()) command->excludes(option);
     return command;
+  };
+  const auto add = [&](const char* name, const char* about, client_action act) {
+    return without_list_options(add_client(sagas, name, about, call, std::move(act)));
   };
 
   const auto shown = std::make_shared<saga_show_options>();
@@ -125,12 +165,50 @@ void add_saga_subcommands(CLI::App& sagas, invocation& call) {
   signal->add_option("payload", sent->payload, "Any text; - for standard input");
   add_idempotency_key(*signal, sent->command_id);
 
-  const auto cancelled = std::make_shared<dead_letter_options>();
+  const auto cancelled = std::make_shared<saga_cancel_options>();
   auto* cancel =
       add("cancel", "Cancel sagas, which compensates their completed steps",
           [cancelled](rpc::node_client& node, const client_manner& how) { return run_cancel(node, *cancelled, how); });
   cancel->add_option("id", cancelled->ids, "The saga IDs")->required();
   cancel->add_option("--reason", cancelled->reason, "A reason to store with the saga");
+
+  without_list_options(add_saga_check(sagas, call));
+}
+
+result<void> confirm_at_terminal(const std::string& question) {
+  if (::isatty(STDIN_FILENO) == 0)
+    return failure(error_kind::invalid, "not_confirmed", "this would " + question + "; add --yes to confirm it");
+  std::cerr << question << "? [y/N] " << std::flush;
+  std::string answer;
+  if (std::getline(std::cin, answer) && (answer == "y" || answer == "yes")) return {};
+  return failure(error_kind::conflict, "not_confirmed", "nothing was changed");
+}
+
+void add_repair(CLI::App& letters, invocation& call, const std::string& name, const char* about) {
+  const auto asked = std::make_shared<repair_options>(repair_options{.command = name, .confirm = confirm_at_terminal});
+  auto* repair = add_client(letters, name, about, call, [asked](rpc::node_client& node, const client_manner& how) {
+    asked->result = text_or_input(asked->result);
+    return run_repair(node, *asked, how);
+  });
+  repair->add_option("id", asked->ids, "The saga IDs; omit them to select sagas with the filters below");
+  repair->add_option("--reason", asked->reason, "A reason to store with the saga and in the audit trail")
+      ->required(name != "redrive");
+  if (name == "supply")
+    repair->add_option("--result", asked->result,
+                       "JSON: the body of an HTTP response, or the result of a child or of a code step; - for "
+                       "standard input");
+  if (name == "supply" || name == "skip")
+    repair->add_option("--call", asked->call, "The position of the call in its step; default: the one that failed")
+        ->check(CLI::Range(1, 1000));
+  auto& filter = asked->filter;
+  repair->add_option("--definition", filter.definition, "Filter by saga definition, such as checkout");
+  repair->add_option("--version", filter.version, "Filter by the definition's version")->check(CLI::PositiveNumber);
+  repair->add_option("--step", filter.step, "Filter by the step that failed; * matches any text");
+  repair->add_option("--code", filter.code, "Filter by error code, such as http_404");
+  repair->add_flag("--all", filter.all, "Select all parked sagas");
+  repair->add_flag("--dry-run", asked->dry_run, "Print what would be repaired, and change nothing");
+  repair->add_flag_callback(
+      "--yes", [asked] { asked->confirm = nullptr; }, "Repair a filtered set without asking");
 }
 
 void add_sagas(CLI::App& app, invocation& call) {
@@ -155,25 +233,16 @@ void add_sagas(CLI::App& app, invocation& call) {
   auto* letters = app.add_subcommand("deadletters", "Manage parked sagas, which need an operator");
   letters->require_subcommand(1);
   add_list(*letters, "list", "List parked sagas, newest first", true);
-  const auto shown = std::make_shared<get_options>();
-  auto* show = add_client(*letters, "show", "Print a saga with its steps and its error", call,
-                          [shown](rpc::node_client& node, const client_manner& how) {
-                            return run_get(node, {.entity = "saga/" + shown->entity}, how);
-                          });
-  show->add_option("id", shown->entity, "The saga ID, such as checkout-O-1")->required();
-  const auto add_change = [&](const char* name, const char* about,
-                              result<void> (*act)(rpc::node_client&, const dead_letter_options&,
-                                                  const client_manner&)) {
-    const auto asked = std::make_shared<dead_letter_options>();
-    auto* made = add_client(*letters, name, about, call,
-                            [=](rpc::node_client& node, const client_manner& how) { return act(node, *asked, how); });
-    made->add_option("id", asked->ids, "The saga IDs")->required();
-    return std::pair{made, asked};
-  };
-  add_change("redrive", "Resume parked sagas where they stopped", run_redrive);
-  const auto [discard, discarded] =
-      add_change("discard", "Discard parked sagas after resolving the problem manually", run_discard);
-  discard->add_option("--reason", discarded->reason, "A reason to store with the saga")->required();
+  const auto shown = std::make_shared<std::string>();
+  auto* show = add_client(
+      *letters, "show", "Print a saga with its steps, its error and the repairs that fit", call,
+      [shown](rpc::node_client& node, const client_manner& how) { return run_dead_letter_show(node, *shown, how); });
+  show->add_option("id", *shown, "The saga ID, such as checkout-O-1")->required();
+  add_repair(*letters, call, "redrive", "Resume parked sagas where they stopped, with the current code");
+  add_repair(*letters, call, "skip", "Skip the compensation that parked sagas are at, and run the remaining ones");
+  add_repair(*letters, call, "supply", "Resume parked sagas as if their failed call had succeeded");
+  add_repair(*letters, call, "compensate", "Compensate sagas that were parked before their point of no return");
+  add_repair(*letters, call, "discard", "Discard parked sagas after resolving the problem manually");
 }
 
 }  // namespace

@@ -19,6 +19,7 @@
 #include "protocols/tracing/settings.hpp"
 #include "sagas/engine/engine.hpp"
 #include "tools/cli/bv/service/service_report.hpp"
+#include "tools/cli/sagas/check_command.hpp"
 #include "tools/server/node/caretaker.hpp"
 #include "tools/server/node/config/config.hpp"
 #include "tools/server/node/config/connector_checks.hpp"
@@ -253,6 +254,7 @@ int run_node_command(const node_command_options& options) {
     std::printf("the config is valid: node %s, http %s, data in %s\n", config->node.id.c_str(),
                 to_text(config->of<http::settings>().listen).c_str(), config->node.data_dir.c_str());
     if (!has_log(*config)) std::printf("%s\n", new_directory_text);
+    warn_of_breaking_runs(*config, *whole, print_warning);
     return exit_done;
   }
 

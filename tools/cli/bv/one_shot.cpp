@@ -19,10 +19,7 @@ struct client_place {
 };
 
 int run_client(const std::string& command, const client_place& asked, const client_action& act) {
-  auto how = usual_manner(asked.json);
-  how.tenant = asked.tenant.empty() ? usual_tenant(asked.where) : asked.tenant;
-  how.query_tenant = asked.tenant;
-  how.timeout = std::chrono::milliseconds(static_cast<std::int64_t>(asked.timeout_s * 1000));
+  const auto how = manner_of_client(asked.where, asked.tenant, asked.timeout_s, asked.json);
   const auto node = connect_to(asked.where, how.remark);
   if (!node) return tell_failure(command, node.error(), asked.json);
   const auto done = act(**node, how);
@@ -30,6 +27,15 @@ int run_client(const std::string& command, const client_place& asked, const clie
 }
 
 }  // namespace
+
+client_manner manner_of_client(const connection_options& where, const std::string& tenant, double timeout_s,
+                               bool json) {
+  auto how = usual_manner(json);
+  how.tenant = tenant.empty() ? usual_tenant(where) : tenant;
+  how.query_tenant = tenant;
+  how.timeout = std::chrono::milliseconds(static_cast<std::int64_t>(timeout_s * 1000));
+  return how;
+}
 
 CLI::App* add_client(CLI::App& to, const std::string& name, const char* about, invocation& call, client_action act) {
   auto* made = to.add_subcommand(name, about);

@@ -9,7 +9,6 @@
 #include "protocols/rpc/named.hpp"
 #include "protocols/rpc/waiting.hpp"
 #include "sagas/engine/call.hpp"
-#include "tools/cli/client/entity_commands.hpp"
 
 namespace bv::tools {
 namespace {
@@ -30,28 +29,6 @@ result<json::object> ask_page(rpc::node_client& node, const schema::query_contra
                                  how.timeout));
   BV_ASSIGN(const auto text, schema::to_json(query.answer(), told));
   return json::parse(text).as_object();
-}
-
-/// The command for each of the sagas.
-result<void> ask_each(rpc::node_client& node, const dead_letter_options& what, const char* command,
-                      const std::string& fields, const client_manner& how, const std::string& command_id = {}) {
-  std::optional<error> first;
-  for (const auto& id : what.ids) {
-    auto told = run_ask(node,
-                        {.entity = "saga/" + id,
-                         .command = command,
-                         .fields = fields,
-                         .command_id = command_id,
-                         .expected_version = {}},
-                        how);
-    if (told) continue;
-    if (told.error().context.empty()) told.error().context = id;
-    if (first)
-      how.remark(describe(told.error()));
-    else
-      first = std::move(told.error());
-  }
-  return first ? result<void>(failure(*first)) : result<void>();
 }
 
 /// False also if the saga cannot be read.
@@ -83,6 +60,33 @@ result<json::array> query_rows(rpc::node_client& node, std::string_view query_na
   return rows;
 }
 
+result<stored_run> read_run(rpc::node_client& node, const std::string& id, const client_manner& how) {
+  BV_ASSIGN(const auto entity, rpc::find_entity(node, how.tenant, "saga/" + id));
+  const auto request = [&](runtime::view_handler answer) {
+    node.entities().view({.entity = entity.key, .deadline = how.now() + how.timeout}, std::move(answer));
+  };
+  BV_ASSIGN(const auto view, rpc::answer_to<runtime::entity_view>(request, how.timeout));
+  stored_run run{entity.key, view.version, {}};
+  BV_TRY(sagas::run::contract::decode(view.state, run.state));
+  return run;
+}
+
+result<void> ask_each_run(rpc::node_client& node, const std::vector<std::string>& ids, ask_options command,
+                          const client_manner& how) {
+  std::optional<error> first;
+  for (const auto& id : ids) {
+    command.entity = "saga/" + id;
+    auto told = run_ask(node, command, how);
+    if (told) continue;
+    if (told.error().context.empty()) told.error().context = id;
+    if (first)
+      how.remark(describe(told.error()));
+    else
+      first = std::move(told.error());
+  }
+  return first ? result<void>(failure(*first)) : result<void>();
+}
+
 result<void> run_sagas(rpc::node_client& node, const sagas_options& what, const client_manner& how) {
   json::object parameters;
   if (!what.status.empty()) parameters["status"] = what.status;
@@ -99,28 +103,21 @@ result<void> run_saga_start(rpc::node_client& node, const saga_start_options& wh
   json::object fields{{"definition", what.definition}, {"input", what.input}};
   if (!what.owner.empty()) fields["owner"] = what.owner;
   if (!what.signal.empty()) fields["signal"] = json::object{{"name", what.signal}, {"payload", what.payload}};
-  return ask_each(node, {{sagas::saga_id(what.definition, what.business_id)}, {}}, "startRun", json::serialize(fields),
-                  how, what.command_id);
+  return ask_each_run(node, {sagas::saga_id(what.definition, what.business_id)},
+                      {{}, "startRun", json::serialize(fields), what.command_id, {}}, how);
 }
 
 result<void> run_saga_signal(rpc::node_client& node, const saga_signal_options& what, const client_manner& how) {
   const json::object fields{{"name", what.name}, {"payload", what.payload}};
-  BV_TRY(ask_each(node, {{what.id}, {}}, "receive", json::serialize(fields), how, what.command_id));
+  BV_TRY(ask_each_run(node, {what.id}, {{}, "receive", json::serialize(fields), what.command_id, {}}, how));
   if (is_not_started(node, what.id, how))
     how.remark("no run '" + what.id + "' exists yet; the signal is kept in case it starts");
   return {};
 }
 
-result<void> run_cancel(rpc::node_client& node, const dead_letter_options& what, const client_manner& how) {
-  return ask_each(node, what, "cancel", json::serialize(json::object{{"reason", what.reason}}), how);
-}
-
-result<void> run_redrive(rpc::node_client& node, const dead_letter_options& what, const client_manner& how) {
-  return ask_each(node, what, "redrive", {}, how);
-}
-
-result<void> run_discard(rpc::node_client& node, const dead_letter_options& what, const client_manner& how) {
-  return ask_each(node, what, "discard", json::serialize(json::object{{"reason", what.reason}}), how);
+result<void> run_cancel(rpc::node_client& node, const saga_cancel_options& what, const client_manner& how) {
+  return ask_each_run(node, what.ids, {{}, "cancel", json::serialize(json::object{{"reason", what.reason}}), {}, {}},
+                      how);
 }
 
 }  // namespace bv::tools

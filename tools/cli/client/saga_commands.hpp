@@ -5,8 +5,10 @@
 #include <string>
 #include <vector>
 
+#include "base/schema/sagas/saga.hpp"
 #include "protocols/command_line/subcommand.hpp"
 #include "protocols/rpc/node_client.hpp"
+#include "tools/cli/client/entity_commands.hpp"
 
 namespace bv::tools {
 
@@ -14,6 +16,19 @@ namespace bv::tools {
 /// that has only `items`.
 result<boost::json::array> query_rows(rpc::node_client& node, std::string_view query_name,
                                       boost::json::object parameters, std::size_t count_max, const client_manner& how);
+
+struct stored_run {
+  entity_key key;
+  std::uint64_t version = 0;
+  sagas::run::state state;  ///< without the fields that the caller may not read
+};
+
+result<stored_run> read_run(rpc::node_client& node, const std::string& id, const client_manner& how);
+
+/// Sends `command` to each run in turn, also after one has rejected it. The error is the first rejection, and the
+/// others are remarked.
+result<void> ask_each_run(rpc::node_client& node, const std::vector<std::string>& ids, ask_options command,
+                          const client_manner& how);
 
 struct sagas_options {
   std::string status;      ///< empty: all
@@ -47,15 +62,12 @@ struct saga_signal_options {
 /// `bv sagas signal`.
 result<void> run_saga_signal(rpc::node_client& node, const saga_signal_options& what, const client_manner& how);
 
-struct dead_letter_options {
+struct saga_cancel_options {
   std::vector<std::string> ids;
-  std::string reason;  ///< of a discard or a cancellation
+  std::string reason;
 };
 
-/// `bv sagas cancel`, `bv deadletters redrive` and `discard`: each id in turn, also after
-/// one was refused. Error: the first refusal; the others are remarked.
-result<void> run_cancel(rpc::node_client& node, const dead_letter_options& what, const client_manner& how);
-result<void> run_redrive(rpc::node_client& node, const dead_letter_options& what, const client_manner& how);
-result<void> run_discard(rpc::node_client& node, const dead_letter_options& what, const client_manner& how);
+/// `bv sagas cancel`.
+result<void> run_cancel(rpc::node_client& node, const saga_cancel_options& what, const client_manner& how);
 
 }  // namespace bv::tools

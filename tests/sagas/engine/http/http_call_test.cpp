@@ -105,12 +105,12 @@ TEST_CASE("http: a 409 is not final while an earlier attempt may be in progress"
   CHECK(classified({.status = 422}, true).has_value());
 }
 
-TEST_CASE("http: a stored response is bounded, and a larger success has an unknown outcome") {
+TEST_CASE("http: a stored response is bounded, and a larger success is no rejection") {
   http_response response{
       200, {{"Set-Cookie", "a=1"}, {"X-Latin", "\xe9"}}, bytes(http_response_body_size_bytes_max, 'x')};
   response.headers.resize(100, {"X-Long", std::string(250, 'y')});
   const auto encoded = classified(response).value();
-  CHECK(encoded.size() <= http_response_size_bytes_max);
+  CHECK(encoded.size() <= std::size_t{76} << 10);
   http_response stored;
   REQUIRE(decode(encoded, stored).has_value());
   CHECK(stored.headers.size() == http_headers_max);

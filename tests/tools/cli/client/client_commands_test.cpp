@@ -9,6 +9,7 @@
 #include "tools/cli/client/entity_commands.hpp"
 #include "tools/cli/client/events_command.hpp"
 #include "tools/cli/client/saga_commands.hpp"
+#include "tools/cli/sagas/repair_commands.hpp"
 
 namespace client_tests {
 
@@ -196,11 +197,13 @@ TEST_CASE("bv sagas: a table of all pages") {
 
 TEST_CASE("bv deadletters: redrive and discard are commands to each saga; a refusal stops none of the others") {
   shell with;
-  REQUIRE(run_discard(with.node, {.ids = {"checkout-o-1", "checkout-o-2"}, .reason = "settled \"by hand\""}, with.how));
+  REQUIRE(run_repair(with.node,
+                     {.command = "discard", .ids = {"checkout-o-1", "checkout-o-2"}, .reason = "settled \"by hand\""},
+                     with.how));
   REQUIRE(with.told->commands.size() == 2);
   CHECK(with.told->commands[1].entity.id() == "checkout-o-2");
   with.told->receipt = failure(error_kind::conflict, "saga_not_parked", "it runs");
-  const auto refused = run_redrive(with.node, {.ids = {"a", "b"}}, with.how);
+  const auto refused = run_repair(with.node, {.command = "redrive", .ids = {"a", "b"}}, with.how);
   REQUIRE_FALSE(refused);
   CHECK(refused.error().context == "a");
   CHECK(with.remarks == "saga_not_parked: it runs (b)\n");

@@ -57,7 +57,7 @@ int call_work(lua_State* in) {
 
 }  // namespace
 
-machine::machine(script_bounds bounds, bool unsafe) : bounds_(bounds), unsafe_(unsafe) {
+machine::machine(script_bounds bounds, bool unsafe) : usual_bounds_(bounds), bounds_(bounds), unsafe_(unsafe) {
   state_ = lua_newstate(allocate, this);
   BV_ASSERT(state_, "a Lua state takes 20 KiB");
   // Lua copies this to each of its threads.
@@ -70,6 +70,7 @@ machine::~machine() { lua_close(state_); }
 machine& machine::of(lua_State* any_thread) { return **static_cast<machine**>(lua_getextraspace(any_thread)); }
 
 result<void> machine::run(const std::function<void(lua_State*)>& work) {
+  bounds_ = usual_bounds_;
   if (protect(work)) return {};
   // Lua's text buffers ask for memory once, and then give up; memory is refused to who is late, too.
   const auto limit = due() == stop::none ? stop::memory : due();
@@ -102,6 +103,11 @@ bool machine::protect(const std::function<void(lua_State*)>& work) {
   lua_insert(state_, 1);
   lua_pushlightuserdata(state_, const_cast<std::function<void(lua_State*)>*>(&work));
   return lua_pcall(state_, given + 1, 0, 0) == LUA_OK && stopped_ == stop::none;
+}
+
+void machine::scale_bounds(std::size_t factor) {
+  bounds_.memory_bytes_max = usual_bounds_.memory_bytes_max * factor;
+  bounds_.steps_max = usual_bounds_.steps_max * factor;
 }
 
 void machine::rest() {

@@ -49,6 +49,8 @@ class machine {
   /// The error is what was raised (errors.hpp), or why it was stopped.
   result<void> run(const std::function<void(lua_State*)>& work);
 
+  /// Within run(), for a script that is given much data: multiplies both bounds until that run() ends.
+  void scale_bounds(std::size_t factor);
   /// The script has waited for something: it may go on as long again.
   void rest();
   /// Raises the limit of instructions until the next rest().
@@ -85,7 +87,8 @@ class machine {
   void hurry(lua_State* thread);
   [[nodiscard]] error reason() const;
 
-  const script_bounds bounds_;
+  const script_bounds usual_bounds_;
+  script_bounds bounds_;
   const bool unsafe_;
   lua_State* state_ = nullptr;
   std::size_t held_bytes_ = 0;

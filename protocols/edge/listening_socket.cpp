@@ -1,6 +1,7 @@
 #include "protocols/edge/listening_socket.hpp"
 
 #include <arpa/inet.h>
+#include <fcntl.h>
 #include <netinet/in.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
@@ -9,8 +10,10 @@
 
 #include <cerrno>
 #include <charconv>
+#include <cstdlib>
 #include <cstring>
 #include <filesystem>
+#include <sstream>
 #include <string_view>
 #include <system_error>
 
@@ -69,6 +72,19 @@ result<endpoint> parse_listen(std::string_view text) {
   return made;
 }
 
+/// A duplicate of the inherited socket that is bound to `place`, or a negative number.
+int share_inherited_socket(const endpoint& place) {
+  const char* const variable = std::getenv(inherited_sockets_variable);
+  std::istringstream numbers(variable ? variable : "");
+  for (int number = 0; numbers >> number;) {
+    endpoint bound{.address = {}, .size = sizeof bound.address};
+    if (::getsockname(number, bound.get(), &bound.size) == 0 && bound.size == place.size &&
+        std::memcmp(static_cast<const void*>(&bound.address), &place.address, place.size) == 0)
+      return ::fcntl(number, F_DUPFD_CLOEXEC, 0);
+  }
+  return -1;
+}
+
 sockaddr_un address_of(const local::socket_path& path) {
   sockaddr_un address{};
   address.sun_family = AF_UNIX;
@@ -109,12 +125,15 @@ result<listening_socket> listening_socket::open(const std::string& where) {
 
 result<listening_socket> listening_socket::open_tcp(const std::string& where) {
   BV_ASSIGN(auto place, parse_listen(where));
-  listening_socket made(::socket(place.address.ss_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
-  const int on = 1;
-  if (made.socket_ < 0 || ::setsockopt(made.socket_, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on) != 0 ||
-      ::bind(made.socket_, place.get(), place.size) != 0 || ::listen(made.socket_, backlog) != 0 ||
-      ::getsockname(made.socket_, place.get(), &place.size) != 0)
-    return listen_failed(where, errno);
+  listening_socket made(share_inherited_socket(place));
+  if (made.socket_ < 0) {
+    made.socket_ = ::socket(place.address.ss_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+    const int on = 1;
+    if (made.socket_ < 0 || ::setsockopt(made.socket_, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on) != 0 ||
+        ::bind(made.socket_, place.get(), place.size) != 0 || ::listen(made.socket_, backlog) != 0 ||
+        ::getsockname(made.socket_, place.get(), &place.size) != 0)
+      return listen_failed(where, errno);
+  }
   made.port_ = place.port();
   made.private_ = place.is_loopback();
   return made;

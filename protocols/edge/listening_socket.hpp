@@ -8,6 +8,10 @@
 
 namespace bv::edge {
 
+/// An environment variable with the descriptors of TCP sockets that the parent process listens on, separated by
+/// spaces. listening_socket::open() shares such a socket if it has the wanted address. `bv dev` sets it.
+inline constexpr const char* inherited_sockets_variable = "BITVELOCITY_INHERITED_SOCKETS";
+
 /// A socket that listens: on TCP, or under a name in the file system.
 class listening_socket {
  public:

@@ -2,12 +2,16 @@
 // answer. While there is no link, one task tries to make a new one, and then begins each follower again where he was.
 #include "protocols/rpc/client/remote_client.hpp"
 
+#include <capnp/any.h>
+
 #include <algorithm>
+#include <atomic>
 #include <future>
 #include <map>
 
 #include <random>
 #include "base/backoff.hpp"
+#include "base/hash.hpp"
 #include "protocols/edge/worker_pool.hpp"
 #include "protocols/rpc/client/link.hpp"
 #include "protocols/rpc/contract_nodes.hpp"
@@ -63,7 +67,8 @@ struct remote_client::parts final : runtime::gateway, kj::TaskSet::ErrorHandler 
   const std::string address;
   const remote_options how;
   std::string node_name, own_tenant;
-  std::unique_ptr<received_contracts> contracts;
+  std::map<std::string, received_contracts> known_contracts;  // by digest; only the loop changes it
+  std::atomic<const received_contracts*> contracts = nullptr;
   edge::worker_pool deliveries;  // calls followers, who may take their time
 
   // Of the loop.
@@ -182,7 +187,7 @@ void remote_client::parts::view(runtime::view_request request, runtime::view_han
   });
 }
 
-/// Once: a link, and the contracts if there are none yet. Without success there is no link.
+/// Once: a link, and the contracts if they are needed. Without success there is no link.
 kj::Promise<result<void>> remote_client::parts::connect() {
   auto late = loop.timer().afterDelay(how.connect_timeout.count() * kj::MILLISECONDS).then([]() -> result<void> {
     return failure(unreachable("it did not respond in time"));
@@ -191,11 +196,19 @@ kj::Promise<result<void>> remote_client::parts::connect() {
       .then([this](result<kj::Own<link>> made) -> kj::Promise<result<void>> {
         if (!made) return result<void>(failure(made.error()));
         to_node = *std::move(made);
-        if (contracts) return result<void>();
-        node_name = to_node->node_name();
-        own_tenant = to_node->own_tenant();
+        if (!contracts) {
+          node_name = to_node->node_name();
+          own_tenant = to_node->own_tenant();
+        } else if (!how.refreshes_contracts) {
+          return result<void>();
+        }
         return to_node->node().describeRequest().send().then([this](auto&& got) -> result<void> {
-          contracts = std::make_unique<received_contracts>(got.getContracts());
+          std::string digest;
+          if (how.refreshes_contracts) {
+            const auto words = capnp::canonicalize(got.getContracts());
+            digest = to_hex(hash128(std::string_view(words.asChars().begin(), words.asChars().size())));
+          }
+          contracts = &known_contracts.try_emplace(digest, got.getContracts()).first->second;
           return {};
         });
       })
@@ -303,10 +316,10 @@ std::unique_ptr<node_client> remote_client::for_principal(std::string principal)
 const std::string& remote_client::node_name() const { return parts_->node_name; }
 std::string remote_client::own_tenant() const { return parts_->own_tenant; }
 const std::vector<const schema::aggregate_contract*>& remote_client::aggregates() const {
-  return parts_->contracts->aggregates();
+  return parts_->contracts.load()->aggregates();
 }
 const std::vector<const schema::query_contract*>& remote_client::queries() const {
-  return parts_->contracts->queries();
+  return parts_->contracts.load()->queries();
 }
 runtime::gateway& remote_client::entities() { return *parts_; }
 

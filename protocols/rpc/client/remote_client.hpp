@@ -37,6 +37,9 @@ struct remote_options {
   std::chrono::milliseconds backoff_min{50}, backoff_max{2'000};
   /// On a thread of the client's; must not block.
   std::function<void(const connection_news&)> on_news = {};
+  /// Reads the contracts again after each reconnection, because the node may have restarted with other code. Earlier
+  /// contracts stay valid as long as the client.
+  bool refreshes_contracts = false;
 };
 
 /// A node behind a socket. When the connection is lost it connects again by itself, and
@@ -56,7 +59,7 @@ class remote_client final : public node_client {
 
   /// The node's name, as it said at the first connect.
   [[nodiscard]] const std::string& node_name() const;
-  /// Those that the node had at the first connect.
+  /// Those that the node had at the first connect, or with `refreshes_contracts` at the latest one.
   [[nodiscard]] const std::vector<const schema::aggregate_contract*>& aggregates() const override;
   [[nodiscard]] const std::vector<const schema::query_contract*>& queries() const override;
   runtime::gateway& entities() override;

@@ -80,13 +80,18 @@ class taken_signals {
   /// Lets `node` reload whenever it is told to. Returns once a signal stops it, its role changes, or `care` has a remedy.
   ending serve_until_stopped(running_node& node, caretaker& care, service_report& report) const {
     constexpr timespec between_looks{.tv_sec = 0, .tv_nsec = 250'000'000};
+    // A service manager or `bv dev` is waiting for the end of the recovery.
+    constexpr timespec between_looks_at_recovery{.tv_sec = 0, .tv_nsec = 10'000'000};
+    bool is_recovering = true;
     while (true) {
-      const int number = sigtimedwait(&wanted_or_waking_, nullptr, &between_looks);
+      const int number =
+          sigtimedwait(&wanted_or_waking_, nullptr, is_recovering ? &between_looks_at_recovery : &between_looks);
       const bool is_wanted = number > 0 && number != waking_signal;
       if (is_wanted && stops(number)) return {name_of(number)};
       if (is_wanted) node.reload();
       if (node.wants_restart()) return {.signal = {}, .needs = remedy::start_again, .role_changed = true};
       const auto ready = node.ready();
+      is_recovering = is_recovering && !ready && ready.error().code == "recovering";
       if (ready) node.check_replicas();
       const auto now = std::chrono::steady_clock::now();
       report.look(ready, probe_of(node), now);

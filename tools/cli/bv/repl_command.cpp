@@ -123,6 +123,7 @@ repl::node_connector connector_of(const repl_command_options& asked, const own_p
     if (in.world && address == own_place::world_name) return in.world->connect(asked.where.principal);
     auto where = asked.where;
     where.address = address;
+    where.refreshes_contracts = true;
     return connect_to(where, std::move(tell));
   };
 }

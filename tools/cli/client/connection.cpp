@@ -1,10 +1,12 @@
 #include "tools/cli/client/connection.hpp"
 
+#include <cstdlib>
 #include <filesystem>
 
 #include "base/text/text_file.hpp"
 #include "protocols/rpc/client/remote_client.hpp"
 #include "protocols/rpc/server/settings.hpp"
+#include "tools/cli/client/dev_marker.hpp"
 #include "tools/cli/client/login.hpp"
 #include "tools/server/node/config/config.hpp"
 #include "tools/server/node/config/own_environment.hpp"
@@ -12,6 +14,8 @@
 namespace bv::tools {
 
 std::string usual_address(const program& of) {
+  if (std::getenv("BV_NODE_DATA_DIR") == nullptr)
+    if (auto socket = dev_marker::find_socket()) return *std::move(socket);
   const auto config = load_config({}, own_environment(), of);
   if (!config) return "127.0.0.1:9200";
   std::error_code absent;
@@ -80,6 +84,7 @@ result<std::unique_ptr<rpc::node_client>> connect_to(const connection_options& w
   BV_ASSIGN(const auto named, named_token(where));
   const auto token = login ? login->token : named;
   rpc::remote_options how{.principal = token.empty() ? where.principal : "", .token = token};
+  how.refreshes_contracts = where.refreshes_contracts;
   if (where.tls || !where.authority.empty() || !where.tls_name.empty())
     how.tls = {.authority = where.authority, .name = where.tls_name};
   // Told once for each loss, however often the client tries.

@@ -16,13 +16,14 @@ struct connection_options {
   std::string principal = "dev";
   std::string token;  ///< instead of the principal
   bool tls = false;
-  std::string authority;        ///< PEM file that the node's certificate is checked with; empty: the system's
-  std::string tls_name;         ///< that is in the certificate; empty: the host of the address
-  std::string token_file = {};  ///< contains the token, which other users could see on a command line
+  std::string authority;             ///< PEM file that the node's certificate is checked with; empty: the system's
+  std::string tls_name;              ///< that is in the certificate; empty: the host of the address
+  std::string token_file = {};       ///< contains the token, which other users could see on a command line
+  bool refreshes_contracts = false;  ///< see rpc::remote_options
 };
 
-/// The node on this machine that runs on the default config, which the environment
-/// may change: its socket in its data folder, if it is there, else its port.
+/// The node of a `bv dev` in the current directory. Otherwise the node on this machine that runs on the default config,
+/// which the environment may change: its socket in its data folder, if it is there, else its port.
 std::string usual_address(const program& of);
 
 /// That of `bv login` if that is for this node, and nobody else is named; else the default one.

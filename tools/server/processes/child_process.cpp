@@ -9,9 +9,11 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
 #include <cerrno>
 #include <cstring>
+#include <string_view>
 
 namespace bv::processes {
 namespace {
@@ -32,8 +34,11 @@ struct prepared {
   explicit prepared(const launch& what) : texts{name_of(what)} {
     for (const auto& one : what.arguments) texts.push_back(one);
     const auto arguments = texts.size();
-    for (char** one = environ; *one != nullptr; ++one)
-      if (std::strncmp(*one, "BV_", 3) != 0) texts.emplace_back(*one);
+    for (char** one = environ; *one != nullptr; ++one) {
+      const std::string_view name(*one, std::strcspn(*one, "="));
+      const bool is_replaced = std::ranges::count(what.variables, name, &variable_list::value_type::first) > 0;
+      if (!name.starts_with("BV_") && !is_replaced) texts.emplace_back(*one);
+    }
     for (const auto& [name, value] : what.variables) texts.push_back(name + "=" + value);
     for (std::size_t i = 0; i < texts.size(); ++i) (i < arguments ? argv : env).push_back(texts[i].data());
     argv.push_back(nullptr);
@@ -59,6 +64,9 @@ struct prepared {
   ::sigprocmask(SIG_SETMASK, &none, nullptr);
   for (const int number : {SIGINT, SIGTERM, SIGPIPE}) ::signal(number, SIG_DFL);
   if (output >= 0 && (::dup2(output, STDOUT_FILENO) < 0 || ::dup2(output, STDERR_FILENO) < 0)) give_up("dup2");
+  if (what.input >= 0 && ::dup2(what.input, STDIN_FILENO) < 0) give_up("dup2");
+  for (const int number : what.inherited)
+    if (::fcntl(number, F_SETFD, 0) != 0) give_up("fcntl");
   if (network >= 0 && ::setns(network, CLONE_NEWNET) != 0) give_up("can't enter the network namespace");
   if (!what.folder.empty() && ::chdir(what.folder.c_str()) != 0) give_up("can't change to its working directory");
   ::execvpe(what.program.empty() ? "/proc/self/exe" : what.program.c_str(), with.argv.data(), with.env.data());

@@ -22,6 +22,8 @@ struct launch {
   std::string folder = {};    ///< to work in; empty: this process's
   std::string log_file = {};  ///< gets what it says, after what is there; empty: it says it where this process does
   std::string network_namespace = {};  ///< path of one; empty: the calling thread's
+  int input = -1;                      ///< a descriptor that becomes its standard input; negative: this process's
+  std::vector<int> inherited = {};     ///< descriptors that it gets under the same numbers
 };
 
 /// How a process ended.
@@ -39,6 +41,8 @@ class child_process {
  public:
   /// Errors: `no_process`, with what could not be done.
   static result<child_process> start(const launch& what);
+  /// Its standard output and standard error go to the descriptor `output`, unless that is negative.
+  static result<child_process> start(const launch& what, int output);
   /// Kills it, if it still runs.
   ~child_process();
   child_process(child_process&& other) noexcept;
@@ -53,8 +57,6 @@ class child_process {
   process_end kill();
 
  private:
-  friend result<std::string> run_program(const launch& what);
-  static result<child_process> start(const launch& what, int output);
   child_process(int pid, int handle) : pid_(pid), handle_(handle) {}
   int pid_ = -1;
   int handle_ = -1;  ///< a pidfd: readable once it has ended

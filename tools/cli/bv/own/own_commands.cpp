@@ -11,6 +11,7 @@
 #include "tools/cli/bv/own/chaos_command.hpp"
 #include "tools/cli/bv/own/new_command.hpp"
 #include "tools/cli/bv/own/trace_command.hpp"
+#include "tools/cli/dev/dev_command.hpp"
 #include "tools/server/program/whole_program.hpp"
 
 namespace bv::tools {
@@ -35,8 +36,16 @@ void add_bench(CLI::App& app, invocation& call) {
   bench->callback([asked, &call] { call.run = [asked] { return run_bench_command(*asked); }; });
 }
 
+void add_dev(CLI::App& app, invocation& call) {
+  app.add_subcommand("dev",
+                     "Run the Lua or TypeScript project in this directory, and reload it when a file is saved. Exit "
+                     "code: 0 stopped, 1 failed, 2 no project. docs/start/first-service.md")
+      ->callback([&call] { call.run = [&call] { return dev::run_dev(call.of); }; });
+}
+
 void add_own_commands(CLI::App& app, invocation& call) {
   add_new_command(app, call);
+  add_dev(app, call);
   add_bench(app, call);
 #ifdef BV_WITH_SHOP
   add_trace_command(app, call);

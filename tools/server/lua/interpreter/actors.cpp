@@ -269,7 +269,10 @@ void push_command(lua_State* in, const schema::aggregate_contract& of, std::stri
 }
 
 int actor_field(lua_State* in) {
-  const auto& self = *actor_at(in, 1);
+  auto& self = *static_cast<actor_value*>(luaL_checkudata(in, 1, actor_metatable));
+  // The node may have restarted with other code since the value was made.
+  const auto type = self.key_text().substr(self.key_text().find('/') + 1);
+  if (const auto* contract = environment::of(in).find_aggregate(type.substr(0, type.find('/')))) self.of = contract;
   const std::string name(lua_type(in, 2) == LUA_TSTRING ? text_at(in, 2) : luaL_typename(in, 2));
   int count = 0;
   if (push_property(in, self, name, count)) return count;

@@ -31,10 +31,17 @@ local function type_value(name)
   })
 end
 
-for _, name in ipairs(bv.types()) do
-  local known = name:gsub("[^%w]", "_")
-  if global(known) == nil then _G[known] = type_value(name) end  -- what Lua has by that name stays; actor(name, id) is for every type
+local named_types = {}
+
+local function name_types()
+  for _, name in ipairs(bv.types()) do
+    local known = name:gsub("[^%w]", "_")
+    -- What Lua has by that name stays; actor(name, id) is for every type.
+    if not named_types[name] and global(known) == nil then _G[known] = type_value(name) end
+    named_types[name] = true
+  end
 end
+name_types()
 
 local query_of, named = {}, {}
 
@@ -52,6 +59,13 @@ local function name_queries()
   end
 end
 name_queries()
+
+-- An unknown global may be a type or a query that the node has gained in a restart.
+setmetatable(helpers, {__index = function(_, name)
+  name_types()
+  name_queries()
+  return global(name)
+end})
 
 local function must_be_free(name, fine)
   if fine or global(name) == nil or query_of[_G[name]] then return end  -- a query that is new takes no name from a script

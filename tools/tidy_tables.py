@@ -70,6 +70,7 @@ BUILT_ELSEWHERE = {"docs/examples/clients/cart.cpp": "tests/e2e/client_library_t
                    "tests/e2e/remote_workflows/*": "a node reads these contracts when it starts",
                    "tools/probe/*": "tools/probe/run, for whichever program is measured",
                    "tests/peers/*": "a node reads these contracts when it starts",
+                   "tools/cli/new/typescript/*": "the node of a new project reads these contracts when it starts",
                    "docs/examples/remote/*": "a node reads this contract when it starts"}
 
 # Third-party headers and the only layers, or folders, that may see them; the tests of such a layer may too.

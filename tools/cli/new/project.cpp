@@ -12,7 +12,7 @@ namespace fs = std::filesystem;
 
 constexpr std::size_t name_bytes_max = 40;
 
-/// What can't be a namespace beside the standard headers, a target of Meson, a file in the build folder or a domain.
+/// What can't be a namespace beside the standard headers, a target of Meson or a file in the build folder.
 constexpr std::string_view taken_names =
     " alignas alignof and asm auto bool break case catch char class concept const continue default delete do double "
     "else"
@@ -24,7 +24,9 @@ constexpr std::string_view taken_names =
     "remove"
     " rename round select signal sleep std sync system tee time unix wait write"
     " all benchmark clean coverage dist install reconfigure test uninstall"
-    " bv capnp card contracts doctest identity kj parts post rules subprojects tl webhooks ";
+    " capnp card contracts doctest kj parts rules subprojects tl ";
+/// In every language, the name is that of a domain.
+constexpr std::string_view taken_domain_names = " bv identity post webhooks ";
 
 std::string replaced(std::string text, std::string_view what, std::string_view with) {
   for (auto at = text.find(what); at != text.npos; at = text.find(what, at + with.size()))
@@ -32,7 +34,7 @@ std::string replaced(std::string text, std::string_view what, std::string_view w
   return text;
 }
 
-result<void> check_name(const std::string& name) {
+result<void> check_name(const std::string& name, project_language language) {
   const auto letter = [](char c) { return c >= 'a' && c <= 'z'; };
   const auto allowed = [&](char c) { return letter(c) || (c >= '0' && c <= '9') || c == '_' || c == '-'; };
   if (name.empty() || name.size() > name_bytes_max || !letter(name.front()) || !std::ranges::all_of(name, allowed))
@@ -40,7 +42,9 @@ result<void> check_name(const std::string& name) {
                    fmt::format("a project name must have at most {} of a-z, 0-9, - and _, and begin with a letter",
                                name_bytes_max),
                    name);
-  if (taken_names.find(" " + name + " ") != taken_names.npos || name.starts_with("meson-"))
+  const auto is_in = [&](std::string_view names) { return names.find(" " + name + " ") != names.npos; };
+  if (is_in(taken_domain_names) ||
+      (language == project_language::cpp && (is_in(taken_names) || name.starts_with("meson-"))))
     return failure(error_kind::invalid, "bad_name",
                    "this name is reserved by C++, Meson or the platform: choose another, such as my-" + name, name);
   return {};
@@ -49,18 +53,24 @@ result<void> check_name(const std::string& name) {
 }  // namespace
 
 result<project_files> make_project(const project_wish& wish) {
-  BV_TRY(check_name(wish.name));
+  BV_TRY(check_name(wish.name, wish.language));
   if ((wish.git_url + wish.git_revision).find_first_of("\r\n") != std::string::npos)
     return failure(error_kind::invalid, "bad_git", "the Git URL and the revision must not contain line breaks");
   const auto in_code = replaced(wish.name, "-", "_");
-  const auto id = fmt::format("@0x{:016x};", wish.contract_id | (std::uint64_t{1} << 63));  // as `capnp id` makes them
+  const std::string_view directory = wish.language == project_language::cpp   ? "template/"
+                                     : wish.language == project_language::lua ? "lua/"
+                                                                              : "typescript/";
   project_files made;
-  for (auto& [path, text] : template_files()) {
-    const bool is_code = path.ends_with("pp") || path.ends_with(".capnp");
-    auto own =
-        replaced(replaced(std::move(text), "@0xe7a1c0de00000001;", id), "{\"my_project\"", "{\"" + wish.name + "\"");
-    made[path == "gitignore" ? ".gitignore" : path] =
-        replaced(std::move(own), "my_project", is_code ? in_code : wish.name);
+  for (auto& [whole_path, text] : template_files()) {
+    if (!whole_path.starts_with(directory)) continue;
+    const auto path = whole_path.substr(directory.size());
+    const bool is_code = path.ends_with("pp") || path.ends_with(".capnp") || path.ends_with(".lua");
+    auto own = replaced(std::move(text), "{\"my_project\"", "{\"" + wish.name + "\"");
+    for (const std::uint64_t file : {1U, 2U})  // `capnp id` also sets the highest bit
+      own = replaced(std::move(own), fmt::format("@0xe7a1c0de0000000{};", file),
+                     fmt::format("@0x{:016x};", (wish.contract_id + file - 1) | (std::uint64_t{1} << 63)));
+    const bool is_hidden = path == "gitignore" || path == "luarc.json";
+    made[is_hidden ? "." + path : path] = replaced(std::move(own), "my_project", is_code ? in_code : wish.name);
   }
   if (!wish.git_url.empty())
     made["subprojects/bitvelocity.wrap"] =

@@ -1,0 +1,47 @@
+-- Run with `bv test`.
+local requested = {"requested", customer = "ada", guests = 2, note = "by the window"}
+
+test("a booking belongs to the user who requests it", function()
+  entity("booking", "b1")
+    :when({"request", guests = 2}, {principal = "ada"})
+    :then_events({"requested", customer = "ada", guests = 2})
+    :when({"request", guests = 4}, {principal = "ada"})
+    :then_rejected("booking_exists")
+end)
+
+test("an edit changes only the fields that it names", function()
+  entity("booking", "b1")
+    :given(requested)
+    :when({"edit", note = "on the terrace"}, {principal = "ada"})
+    :then_state({guests = 2, note = "on the terrace"})
+end)
+
+test("an expired booking cannot be edited", function()
+  entity("booking", "b1")
+    :given(requested, {"expired"})
+    :when({"edit", guests = 3}, {principal = "ada"})
+    :then_rejected("booking_closed")
+end)
+
+test("customers list only their own bookings", function()
+  read_model("bookings")
+    :given("booking", "b1", requested)
+    :given("booking", "b2", {"requested", customer = "bob", guests = 6})
+    :given("booking", "b1", {"confirmed"})
+    :when("my_bookings", {}, {principal = "ada"})
+    :then_response({items = {{id = "b1", guests = 2, status = "confirmed"}}})
+end)
+
+test("the customer's signal confirms the booking", function()
+  workflow("confirmation", "b1", {booking = "b1"})
+    :signal("confirm")
+    :expect(to("booking", "b1", {"confirm"})):accept({"confirmed"})
+    :then_completed({confirmed = true})
+end)
+
+test("without a signal, the booking expires", function()
+  workflow("confirmation", "b1", {booking = "b1"})
+    :time_out()
+    :expect(to("booking", "b1", {"expire"})):accept({"expired"})
+    :then_completed({confirmed = false})
+end)

@@ -126,5 +126,7 @@ DRAWING = re.compile(r"^## Layers\n.*?```mermaid\n(.*?)```", re.S | re.M)
 UNFINISHED = ["TO" + "DO", "FIX" + "ME", "X" + "XX", "if 0", "if  ", "if\t"]  # every match of WORDS contains one
 WORDS = re.compile(r"\b(TO" + r"DO|FIX" + r"ME|X" + r"XX)\b|^\s*#\s*if\s+0\b")
 LINES_MAX = 400
+# The released names of a contract's types, in SDKs and on gRPC, depend on the file that declares them.
+UNSPLITTABLE = {"base/schema/sagas/saga.capnp": 600}
 FOLDER_FILES_MAX = 28  # about 25
 ROOT_MESON_LINES_MAX = 100

@@ -6,7 +6,6 @@
 #include "base/mutation.hpp"
 #include "base/sha256.hpp"
 #include "sagas/engine/core.hpp"
-#include "sagas/engine/workflow/workflow.hpp"
 
 namespace bv::sagas {
 namespace {
@@ -365,11 +364,12 @@ void apply(run::state& now, const run::participant_added& fact) {
 
 /// Keeps twice what one update can add, so that a sender finds its response even if the next update follows at once.
 void apply(run::state& now, const run::responded& fact) {
+  constexpr std::size_t kept_max = 200, size_bytes_max = std::size_t{128} << 10;
   auto& kept = now.responses;
   kept.push_back(fact.response);
   std::size_t size_bytes = 0;
   for (const auto& response : kept) size_bytes += response.result.size();
-  for (; kept.size() > 2 * responses_max || size_bytes > 2 * responses_size_bytes_max; kept.erase(kept.begin()))
+  for (; kept.size() > kept_max || size_bytes > size_bytes_max; kept.erase(kept.begin()))
     size_bytes -= kept.front().result.size();
 }
 

@@ -1,7 +1,7 @@
 engine_sources = files(
   'application.cpp', 'apps/app_choice.cpp', 'apps/hidden_types.cpp', 'dead_letter.cpp', 'definition.cpp', 'delivery.cpp', 'domain.cpp',
-  'evolve.cpp', 'reaction.cpp', 'run_state.cpp', 'saga_list.cpp', 'step_run.cpp',
-  'decisions/children.cpp', 'decisions/repairs.cpp', 'decisions/updates.cpp',
+  'evolve.cpp', 'reaction.cpp', 'saga_list.cpp', 'step_run.cpp',
+  'decisions/children.cpp', 'decisions/repairs.cpp', 'decisions/run_state.cpp', 'decisions/updates.cpp',
   'decisions/decide.cpp', 'decisions/signals.cpp', 'decisions/starts.cpp', 'decisions/workflow_steps.cpp',
   'supervisor/engine.cpp', 'supervisor/supervisor.cpp', 'supervisor/supervisor_calls.cpp',
   'supervisor/saga_trace.cpp', 'supervisor/supervisor_children.cpp', 'supervisor/supervisor_code.cpp', 'supervisor/supervisor_workflow.cpp',

@@ -1,4 +1,5 @@
 // covers: sagas/library/memory_workflow.cpp sagas/library/calls.cpp
+// covers: sagas/library/workflow_builder.cpp sagas/library/workflow_results.cpp
 #include <doctest/doctest.h>
 
 #include <bitvelocity/json.hpp>

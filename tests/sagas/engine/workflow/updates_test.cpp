@@ -1,4 +1,4 @@
-// covers: sagas/engine/decisions/updates.cpp sagas/engine/run_state.cpp
+// covers: sagas/engine/decisions/updates.cpp sagas/engine/decisions/run_state.cpp
 #include <doctest/doctest.h>
 
 #include "tests/sagas/engine/workflows.hpp"

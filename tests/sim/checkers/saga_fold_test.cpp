@@ -80,6 +80,30 @@ TEST_CASE("saga fold: a workflow plans each step once, and receives each signal 
   CHECK(read({workflow, run::signalled_early{}}) == "stores an early signal while it is running");
 }
 
+TEST_CASE("saga fold: only an ended run restarts, and it keeps its unread signals") {
+  const run::event restart = run::restarted{{.definition = "w"}};
+  CHECK(read({workflow, go, completed, restart, wait_for_go, took_go, completed}).empty());
+  CHECK(read({workflow, restart}) == "restarts while it is running");
+  CHECK(read({workflow, wait_for_go, go, took_go, completed, restart, wait_for_go, took_go}) ==
+        "receives the signal 'go' more often than it was sent");
+}
+
+TEST_CASE("saga fold: only a parked run is repaired") {
+  CHECK(
+      read({start, undo, parked, run::repaired{}, run::redriven{.into = run::status::compensating}, undone1}).empty());
+  CHECK(read({start, run::repaired{}}) == "is repaired while it is running");
+}
+
+TEST_CASE("saga fold: a race is not at rest while its calls are in flight, and its signal is its last outcome") {
+  const run::event race = run::step_planned{0, "race", {.calls = {{}}, .signals = {"go"}, .race = true}, {}};
+  saga_facts saga;
+  fold(saga, workflow);
+  fold(saga, race);
+  CHECK(!saga.waits());
+  CHECK(fold(saga, run::step_ended{0, {{}, {.name = "go"}}, {}}) ==
+        "receives the signal 'go' more often than it was sent");
+}
+
 TEST_CASE("saga fold: a workflow is at rest only while what it waits for has not come") {
   saga_facts saga;
   fold(saga, workflow);

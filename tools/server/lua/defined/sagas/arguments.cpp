@@ -8,11 +8,17 @@
 #include "base/schema/validation.hpp"
 #include "tools/server/lua/defined/core/contract_writer.hpp"
 #include "tools/server/lua/interpreter/sandbox/errors.hpp"
+#include "tools/server/lua/interpreter/sandbox/machine.hpp"
 #include "tools/server/lua/interpreter/values/json_codec.hpp"
 
 namespace bv::repl {
 
 void raise_misuse(lua_State* in, std::string message) { raise_invalid(in, "script_failed", std::move(message)); }
+
+void budget_for_payloads(lua_State* in, std::size_t size_bytes) {
+  constexpr std::size_t budgets_max = 8, mebibyte = std::size_t{1} << 20;
+  machine::of(in).scale_bounds(std::min(1 + size_bytes / mebibyte, budgets_max));
+}
 
 std::string_view string_argument(lua_State* in, int index, std::string_view usage) {
   if (lua_type(in, index) != LUA_TSTRING)

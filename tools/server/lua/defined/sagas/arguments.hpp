@@ -15,6 +15,9 @@ namespace bv::repl {
 
 [[noreturn]] void raise_misuse(lua_State* in, std::string message);
 
+/// Gives a function one more budget of memory and instructions for each MiB of its run's input and history.
+void budget_for_payloads(lua_State* in, std::size_t size_bytes);
+
 /// The string at `index`. Otherwise raises "write USAGE".
 std::string_view string_argument(lua_State* in, int index, std::string_view usage);
 

@@ -115,6 +115,7 @@ class lua_workflow_session final : public sagas::workflow_session {
     if (!is_suspended) progress_ = {};
     workflow_context context{*parts_->script, run_, state, progress_};
     const auto ran = functions.run_on(*machine_.lua, [&](lua_State* in) {
+      budget_for_payloads(in, state.input.size() + state.history_size_bytes);
       if (is_suspended) {
         lua_rawgetp(in, LUA_REGISTRYINDEX, &coroutines_key);
         lua_rawgeti(in, -1, ticket_);
@@ -142,6 +143,7 @@ class lua_workflow_session final : public sagas::workflow_session {
     workflow_progress progress;
     workflow_context context{*parts_->script, run_, state, progress, compensated};
     BV_TRY(parts_->script->functions->run([&](lua_State* in) {
+      budget_for_payloads(in, state.input.size() + state.history_size_bytes);
       push_new_coroutine(in);
       execute(in, context);
     }));

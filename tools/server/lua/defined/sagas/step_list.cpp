@@ -45,6 +45,7 @@ struct listed_step {
     sagas::calls made;
     const log_scope logging(so_far.saga_id(), [&] { return key != compensation_key && !so_far.reason().empty(); });
     BV_TRY(script->functions->run([&](lua_State* in) {
+      budget_for_payloads(in, input.size());
       pure_functions::push(in, {"steps", position, key});
       push_json_text(in, input, script->input);
       lua_createtable(in, 0, 2);

@@ -2,10 +2,12 @@
 
 #include <algorithm>
 #include <atomic>
+#include <cstdlib>
 #include <thread>
 #include <utility>
 
 #include "protocols/edge/door/door.hpp"
+#include "protocols/edge/listening_socket.hpp"
 #include "protocols/edge/shares/bulkhead.hpp"
 #include "protocols/http/core/core.hpp"
 #include "protocols/http/early_server.hpp"
@@ -155,6 +157,12 @@ result<void> server::serve(edge::door& in) {
     p.listening->open(*p.entrance);
   } else {
     BV_ASSIGN(auto sockets, sockets_of(p.around));
+    // Clients of an inherited socket have been waiting for this node, and would get a 503 during its recovery.
+    if (std::getenv(edge::inherited_sockets_variable) != nullptr && p.around.ready)
+      sockets.may_accept = [check = p.around.ready] {
+        const auto ready = check();
+        return ready || ready.error().code != "recovering";
+      };
     BV_ASSIGN(p.listening, early_server::start(std::move(sockets), *p.entrance));
   }
   auto bound = chosen.listen;

@@ -8,6 +8,7 @@
 #include <array>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/post.hpp>
+#include <boost/asio/steady_timer.hpp>
 #include <cerrno>
 #include <future>
 #include <optional>
@@ -29,6 +30,7 @@ namespace asio = boost::asio;
 
 constexpr int accepted_in_one_go_max = 64;
 constexpr unsigned threads_max = 64;
+constexpr std::chrono::milliseconds may_accept_poll_interval{3};
 
 constexpr edge::shared_limit connections_limit{"http_connections", "too_many_connections",
                                                "HTTP connections ([http] connections_max)"};
@@ -69,7 +71,8 @@ struct core::parts {
   counters counts;
   std::vector<std::unique_ptr<loop>> loops;
   std::optional<edge::listening_socket> listening;
-  std::optional<threads::accept_loop> acceptor;  // on the first loop
+  std::optional<threads::accept_loop> acceptor;    // on the first loop
+  std::optional<asio::steady_timer> accept_delay;  // likewise
   std::size_t next_loop = 0;
   edge::spare_descriptor spare;
   const std::uint16_t port = listening->port();
@@ -82,6 +85,12 @@ struct core::parts {
 };
 
 void core::parts::start_accepting() {
+  if (options.may_accept && !options.may_accept()) {
+    accept_delay.emplace(loops.front()->context(), may_accept_poll_interval);
+    return accept_delay->async_wait([this](const boost::system::error_code& cancelled) {
+      if (!cancelled && listening) start_accepting();
+    });
+  }
   const auto on_failure = [this] {
     if ((errno == EMFILE || errno == ENFILE) && turn_next_away()) return false;
     return errno == EMFILE || errno == ENFILE || errno == ENOBUFS || errno == ENOMEM;
@@ -157,6 +166,7 @@ void core::stop() {
   if (std::exchange(p.stopped, true)) return;
   std::promise<milliseconds> closed;
   asio::post(p.loops.front()->context(), [&] {
+    p.accept_delay.reset();
     p.acceptor.reset();
     p.listening.reset();
     closed.set_value(p.loops.front()->bounds().drain_timeout);

@@ -33,6 +33,8 @@ struct core_options {
   /// The client's address, for a request that may have come through a proxy. Only `peer` and `headers` are set.
   /// Null: it is the peer's.
   std::function<std::string_view(const request&)> client_of = {};
+  /// Polled on an io thread. Until it first returns true, new connections wait in the kernel's queue. Null: always.
+  std::function<bool()> may_accept = {};
 };
 
 /// The HTTP server itself: sockets in, requests to a handler, answers out. Knows nothing of aggregates.

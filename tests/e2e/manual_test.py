@@ -6,6 +6,7 @@ import subprocess
 import sys
 import unittest
 from pathlib import Path
+from unittest import mock
 
 from bv_node import ROOT, Node, binary, temporary_folder
 from ports import free_ports
@@ -60,6 +61,11 @@ class manual_test(unittest.TestCase):
         for config in ROOT.glob("deploy/examples/cluster-?.toml"):
             (self.directory / config.relative_to(ROOT)).write_text(self.with_free_ports(config.read_text()))
         self.follow("docs/start/quickstart.md")
+
+    def test_first_service(self) -> None:
+        self.ports["8080"] = free_ports(1)[0]
+        self.enterContext(mock.patch.dict(os.environ, BV_HTTP_LISTEN=f"127.0.0.1:{self.ports['8080']}"))
+        self.follow("docs/start/first-service.md")
 
     def test_aggregates_and_read_models(self) -> None:
         self.follow("docs/concepts/aggregates.md")

@@ -13,6 +13,10 @@ test('e2e remote_workflows_test', python, args: [files('../../../e2e/remote_work
   suite: ['e2e', 'bare'], kwargs: remote_workflows)
 test('e2e remote_workflows_rounds', python, args: files('../../../e2e/remote_workflows_test.py'), suite: ['e2e', 'rounds', 'long-rounds'],
   kwargs: remote_workflows)
+foreach language : ['lua', 'typescript']
+  test('e2e dev_test ' + language, python, args: [files('../../../e2e/dev_test.py'), language + '_test'], suite: ['e2e', 'bare', 'answers'],
+    depends: [bv, remote_modules], timeout: 600, env: remote_environment)
+endforeach
 
 if not has_all_apps
   subdir_done()

@@ -149,7 +149,7 @@ TEST_CASE("ignored settings: the examples, the template and the Helm chart have 
   const auto text_of = [](const std::filesystem::path& path) {
     return read_text_file(path.string(), 1U << 20U).value();
   };
-  for (const std::string folder : {"deploy", "docs/examples", "tools/cli/new/template"})
+  for (const std::string folder : {"deploy", "docs/examples", "tools/cli/new"})
     for (const auto& entry : std::filesystem::recursive_directory_iterator(root / folder))
       if (folder == "deploy" ? entry.path().extension() == ".toml" : entry.path().filename() == "node.toml")
         CHECK_MESSAGE(warnings_of(text_of(entry.path())).empty(), entry.path().string());

@@ -76,6 +76,7 @@
 ---@field prefix? string Of a generated ID.
 ---@field success? 200|201|202
 ---@field location? string
+---@field saga? string The run that the command starts, such as "repair-{id}".
 ---@field scope? string
 ---@field sender? "anybody"|"operator"|"saga"
 
@@ -115,7 +116,7 @@ function reject(code, message, options) end
 ---@class bv.Invariant
 ---@field aggregate string
 ---@field doc? string
----@field check fun(state: bv.State, event: bv.Message, before: bv.State): (string|boolean)?, string?
+---@field check fun(state: bv.State, event: bv.Message, before: bv.State): problem: string|boolean|nil, message: string?
 
 ---Defines a condition that the simulator checks after every event. A message or `false` is a violation.
 ---@param name string

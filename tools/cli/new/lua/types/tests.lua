@@ -23,6 +23,7 @@ function expect_error(code, body) end
 
 ---@class bv.EntityTest
 ---@field state bv.State
+---@field events bv.Message[] Of the last command.
 ---@field given fun(self, ...: bv.Message): bv.EntityTest Applies past events.
 ---@field when fun(self, command: bv.Message, sender?: bv.Sender): bv.EntityTest
 ---@field time_out fun(self): bv.EntityTest Sends the timer's command at its time.
@@ -47,16 +48,23 @@ function entity(type, id) end
 function read_model(name) end
 
 ---@class bv.WorkflowTest
+---@field status string
+---@field output any
+---@field now bv.Instant
 ---@field expect fun(self, call: bv.Call): bv.WorkflowTest Checks the next call.
 ---@field accept fun(self, ...: bv.Message): bv.WorkflowTest The command succeeds with these events.
 ---@field respond fun(self, result: any): bv.WorkflowTest The call succeeds with this result.
----@field fail fun(self, code: string): bv.WorkflowTest The call is rejected.
+---@field fail fun(self, code: string, message?: string): bv.WorkflowTest The call is rejected.
 ---@field signal fun(self, name: string, payload?: any, delay?: bv.Timespan): bv.WorkflowTest
 ---@field time_out fun(self): bv.WorkflowTest Ends a wait or a sleep.
 ---@field then_running fun(self): bv.WorkflowTest
 ---@field then_completed fun(self, output?: any): bv.WorkflowTest
 ---@field then_compensated fun(self, code?: string): bv.WorkflowTest
 ---@field then_compensations fun(self, ...: bv.Call): bv.WorkflowTest
+---@field then_published fun(self, status: any): bv.WorkflowTest
+---@field then_attributes fun(self, values: table): bv.WorkflowTest
+---@field then_response fun(self, value: any): bv.WorkflowTest Checks the response to the last signal.
+---@field then_rejected fun(self, code: string): bv.WorkflowTest Checks the rejection of the last signal.
 ---@field then_parked fun(self, code?: string): bv.WorkflowTest
 
 ---@param name string

@@ -26,7 +26,7 @@ void relay_line(std::string_view line) { std::fwrite(line.data(), 1, line.size()
 void relay_node_line(std::string_view line) {
   const auto rest = line.substr(line.find(' ') + 1);  // after the time
   constexpr std::array routine{"info node: ", "info http: serving", "info rpc: listening",
-                               "info door: ", "info access: auth mode dev"};
+                               "info access: auth mode dev"};
   if (std::ranges::none_of(routine, [&](const char* start) { return rest.starts_with(start); })) relay_line(line);
 }
 

@@ -97,7 +97,7 @@
 ---@field commands table<string, bv.CommandDeclaration>
 ---@field events table<string, bv.EventDeclaration>
 ---@field access? bv.Access
----@field decide fun(state: bv.State, command: bv.Message, context: bv.Context): (bv.Message|bv.Message[])?
+---@field decide fun(state: bv.State, command: bv.Message, context: bv.Context): bv.Message|bv.Message[]|nil
 ---@field evolve fun(state: bv.State, event: bv.Message) Changes the state in place.
 ---@field wake_up? fun(state: bv.State): bv.Instant?, bv.Message? The time and the command of the entity's timer.
 ---@field upcast? table<string, bv.Upcast>

@@ -130,8 +130,8 @@ function cancel_saga(name, id, reason) end
 
 ---@class bv.Step
 ---@field name string
----@field call? fun(input: table<string, any>, run: {id: string}): (bv.Call|bv.Call[])?
----@field compensate? fun(input: table<string, any>, run: {id: string, reason: any}): (bv.Call|(bv.Call|false)[])?
+---@field call? fun(input: table<string, any>, run: {id: string}): bv.Call|bv.Call[]|nil
+---@field compensate? fun(input: table<string, any>, run: {id: string, reason: any}): bv.Call|(bv.Call|false)[]|nil
 ---@field signal? string Waits for this signal, in place of `call`.
 ---@field timeout? bv.Timespan
 ---@field attempt_timeout? bv.Timespan

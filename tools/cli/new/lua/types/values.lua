@@ -19,8 +19,8 @@
 
 ---@class bv.Duration
 ---@field seconds number
----@operator add(bv.Duration): bv.Duration
----@operator sub(bv.Duration): bv.Duration
+---@operator add(bv.Duration|bv.Instant): any
+---@operator sub(bv.Duration|bv.Instant): any
 ---@operator mul(number): bv.Duration
 ---@operator div(number): bv.Duration
 ---@operator div(bv.Duration): number

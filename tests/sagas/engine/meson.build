@@ -9,4 +9,5 @@ unit_tests += {'sagas_engine': {'program': 'sagas', 'suite': 'sagas/engine', 'ti
     'http/http_call_test.cpp', 'schedules/rule_test.cpp', 'supervisor/barrier_test.cpp', 'supervisor/saga_trace_test.cpp',
     'released_runs_test.cpp', 'signals_test.cpp', 'workflow_crash_test.cpp', 'workflow_loop_test.cpp', 'workflow_test.cpp',
     'workflow_children_test.cpp', 'workflow_faults_test.cpp', 'workflow_timeout_test.cpp',
+    'supervisor/supervisor_code_test.cpp',
     'workflow/compensation_test.cpp', 'workflow/race_test.cpp', 'workflow/supervision_test.cpp', 'workflow/updates_test.cpp')}}

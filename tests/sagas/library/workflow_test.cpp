@@ -6,6 +6,7 @@
 #include <bitvelocity/memory_workflow.hpp>
 #include <bitvelocity/testing.hpp>
 #include <bitvelocity/workflow.hpp>
+#include <set>
 
 #include "sagas/engine/http/http_call.hpp"
 #include "tests/sagas/library/board.hpp"
@@ -190,6 +191,61 @@ TEST_CASE("calls: an HTTP request encodes its segments and its query") {
   REQUIRE(decode(made.body, request));
   CHECK(request ==
         sagas::http_request{"PUT", "/locks/a%20b?q=a%26b", {{"X-Rider", "ada"}}, R"({"text":"x","author":""})"});
+}
+
+TEST_CASE("workflow: a compensation is built from the result of each call that has succeeded") {
+  auto run = started([](workflow_run& run, const notice&) {
+    const auto withdraw = [](const call_result& done, std::size_t index) {
+      return pin_on("withdrawn", done.response<http_response>().body + std::to_string(index));
+    };
+    run.all({to_http("press", "POST", "/a"), to_http("press", "POST", "/b")}, {.compensate_with = withdraw});
+  });
+  run.fail("http_409").respond_http({201, "ticket"});
+  CHECK(run.status() == "compensated");
+  REQUIRE(run.compensations().size() == 1);
+  CHECK(run.compensations().front().body == pin_on("withdrawn", "ticket1").body);
+}
+
+TEST_CASE("workflow: a race ends with a call, a signal, its time or the failure of all calls") {
+  const auto racing = [] {
+    return started([](workflow_run& run, const notice&) {
+      const auto end = run.race({pin_on("a", "x"), pin_on("b", "x")}, {.signals = {"stop"}, .timeout = 1min});
+      if (end.winner) return notice{"call " + std::to_string(*end.winner)};
+      return notice{end.signal ? end.signal->payload : end.fault ? end.fault->code : "time"};
+    });
+  };
+  CHECK(racing().fail("full").accept().output().as<notice>().text == "call 1");
+  CHECK(racing().fail("full").fail("closed").output().as<notice>().text == "full");
+  CHECK(racing().signal("stop", "now").output().as<notice>().text == "now");
+  CHECK(racing().time_out().output().as<notice>().text == "time");
+}
+
+TEST_CASE("workflow: a function publishes its status, responds to signals and keeps its random values") {
+  std::set<std::string> ids;
+  auto run = started([&](workflow_run& run, const notice& input) {
+    ids.insert({run.uuid(), run.uuid()});
+    run.publish(input);
+    run.set_attribute("author", input.author);
+    while (run.wait({"edit"}).payload.empty()) run.reject_signal("text_missing", "");
+    run.respond(notice{run.patched("polite") ? "thanks" : "ok"});
+  });
+  CHECK(run.published().as<notice>().text == "hello");
+  CHECK(run.attribute("author") == "ada");
+  CHECK(run.signal("edit").signal_response().value().error().code == "text_missing");
+  CHECK(run.signal("edit", "hi").signal_response().value()->as<notice>().text == "thanks");
+  CHECK(ids.size() == 2);
+}
+
+TEST_CASE("workflow: a parent proceeds without a failed child, or escalates") {
+  const auto supervising = [](child_failure policy) {
+    return started([=](workflow_run& run, const notice& input) {
+      return notice{run.call(to_saga("print", "p1", input, {.restarts = 2, .on_failure = policy})).status()};
+    });
+  };
+  CHECK(supervising(child_failure::proceed).fail("jam").output().as<notice>().text == "compensated");
+  CHECK(supervising(child_failure::escalate).fail("jam").status() == "parked");
+  CHECK(to_saga("print", "p1", notice{}, {.detached = true}).child ==
+        sagas::supervision{.on_parent_end = parent_end::abandon, .waits = false});
 }
 
 TEST_CASE("calls: a start carries its owner and a signal") {

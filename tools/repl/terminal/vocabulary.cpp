@@ -8,7 +8,7 @@
 namespace bv::repl {
 namespace {
 
-constexpr std::array<known_word, 38> builtin_words{{
+constexpr std::array<known_word, 46> builtin_words{{
     {"actor", "(\"", "Any actor by type and id: actor(\"cart\", \"alice\")."},
     {"aggregate", "(\"",
      "Defines an aggregate in Lua, on the embedded node: aggregate(\"coupon\", {state = …, commands = …, decide = …, "

@@ -113,7 +113,7 @@ int run_tests(test_command_options options) {
   const auto config =
       options.config_file.empty() ? node_config{} : load_config(options.config_file, own_environment(), options.hosted);
   if (!config) {
-    print_problem(to_text(config.error()) + "bv test needs the definitions: pass --config FILE or --lua FILE\n");
+    print_problem(tools::to_text(config.error()) + "bv test needs the definitions: pass --config FILE or --lua FILE\n");
     return exit_usage;
   }
   const auto lua_files = options.lua_files.empty() ? repl::lua_files_of(*config) : options.lua_files;

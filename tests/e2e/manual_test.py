@@ -75,6 +75,7 @@ class manual_test(unittest.TestCase):
     def test_sagas(self) -> None:
         self.follow("docs/concepts/sagas.md")
         self.follow("docs/concepts/workflows.md")
+        self.follow("docs/concepts/supervision.md")
 
     def test_sagas_in_lua(self) -> None:
         self.follow("docs/develop/lua-sagas.md")

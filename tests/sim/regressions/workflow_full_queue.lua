@@ -2,7 +2,7 @@ aggregate("sensor", {
   state = {readings = "integer"},
   commands = {report = {}},
   events = {read = {}},
-  decide = function() return {"read"}, {"read"}, {"read"}, {"read"}, {"read"} end,
+  decide = function() return {{"read"}, {"read"}, {"read"}, {"read"}, {"read"}} end,
   evolve = function(state) state.readings = state.readings + 1 end,
 })
 

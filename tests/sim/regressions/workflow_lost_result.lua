@@ -6,7 +6,7 @@ aggregate("refund", {
   evolve = function(state, event) state.charge = event.charge end,
 })
 
-saga("pay", {
+saga("charge", {
   run = function(run)
     run:call(http("bank", "POST", {"charges"}), {
       attempts = 1,

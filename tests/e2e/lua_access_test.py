@@ -43,6 +43,10 @@ saga("secure", {
   steps = {{name = "lock", call = function(input) return to("bike", input.bike, {"lock"}) end}},
 })
 """
+POLICY = """
+@id("no-cheap-repairs")
+forbid (principal, action == Action::"ticket.edit", resource) when { context.input has price && context.input.price < 3 };
+"""
 PHONE = "+49 341 5550199"
 
 
@@ -64,7 +68,8 @@ class with_logins(unittest.TestCase):
     def setUpClass(cls) -> None:
         folder = Path(cls.enterClassContext(temporary_folder()))
         (folder / "repairs.lua").write_text(REPAIRS + GARAGES)
-        cls.node = Checked.at(folder, {**hosting(), "BV_LUA_FILES": folder / "repairs.lua"})
+        (folder / "repairs.cedar").write_text(POLICY)
+        cls.node = Checked.at(folder, {**hosting(), "BV_LUA_FILES": folder / "repairs.lua", "BV_ACCESS_POLICIES": folder / "repairs.cedar"})
         cls.addClassCleanup(cls.node.close)
         cls.node.start()
         cls.ada, cls.bob = Browser(cls.node).sign_up("ada@example.com"), Browser(cls.node).sign_up("bob@example.com")
@@ -101,11 +106,16 @@ class with_logins(unittest.TestCase):
 
     def test_decide_sees_roles_and_chooses_the_status(self) -> None:
         ticket = self.open_ticket(self.ada)
-        self.assertEqual(outcome(self.ada.request("PATCH", ticket, {"price": 1})), (403, "mechanics_only"))
+        self.assertEqual(outcome(self.ada.request("PATCH", ticket, {"price": 900})), (403, "mechanics_only"))
         self.assertEqual(outcome(self.as_mechanic("PATCH", ticket, {"price": 900})), (200, ""))
         self.assertEqual(outcome(self.as_mechanic("PATCH", "/api/repairs/none", {"price": 900})), (404, "ticket_unknown"))
         reopen = ticket.replace("/api/repairs", "/api/actors/ticket") + "/open"
         self.assertEqual(outcome(self.ada.request("POST", reopen, {"title": "Again"})), (409, "ticket_exists"))
+
+    def test_a_policy_can_test_whether_a_number_is_present(self) -> None:
+        ticket = self.open_ticket(self.ada)
+        self.assertEqual(outcome(self.as_mechanic("PATCH", ticket, {"price": 2})), (403, "policy_forbids"))
+        self.assertEqual(outcome(self.as_mechanic("PATCH", ticket, {"title": "Chain"})), (200, ""))
 
     def test_queries_have_scopes_and_see_roles(self) -> None:
         ticket = self.open_ticket(self.ada)

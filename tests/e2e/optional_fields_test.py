@@ -53,6 +53,14 @@ aggregate("tally", {
   evolve = function(state, event) state.count, state.on = event.count, event.on end,
 })
 """
+REVIEW = """
+aggregate("review", {
+  state = {}, commands = {rate = {}, withdraw = {}},
+  events = {rated = {stars = {"integer", nullable = true, retracted_by = {event = "withdrawn"}}}, withdrawn = {}},
+  decide = function(state, command) return command[1] == "rate" and {"rated", stars = 4} or {"withdrawn"} end,
+  evolve = function() end,
+})
+"""
 ZEROS = {"rating": 0, "size": "small", "soldAt": "1970-01-01T00:00:00.000Z", "stock": 0, "vegan": False}
 FIELDS = ["price", *ZEROS]
 
@@ -76,7 +84,7 @@ class protocols(unittest.TestCase):
 
     @classmethod
     def setUpClass(cls) -> None:
-        cls.node = start_node(Path(cls.enterClassContext(temporary_folder())), MENU + TALLY)
+        cls.node = start_node(Path(cls.enterClassContext(temporary_folder())), MENU + TALLY + REVIEW)
         cls.addClassCleanup(cls.node.close)
 
     def post(self, path: str, body: object) -> Answer:
@@ -116,6 +124,11 @@ class protocols(unittest.TestCase):
         started = self.post("bv/sagas/copy-1/start", {"definition": "copy", "input": json.dumps({"stock": 0})})
         self.assertTrue(started.ok, started.body)
         self.assertEqual(eventually("the saga has sent the command", lambda: self.dish("copy")), {"stock": 0})
+
+    def test_a_retracted_value_is_absent_and_not_zero(self) -> None:
+        for command, expected in [("rate", {"stars": 4}), ("withdraw", {})]:
+            self.assertTrue(self.post(f"actors/review/r/{command}", {}).ok)
+            self.assertEqual(self.get("actors/review/r/events")["items"][0]["payload"], expected)
 
     def test_graphql(self) -> None:
         edited = self.post("graphql", {"query": 'mutation { dishEdit(id: "tea", input: {stock: 0}) { version } }'}).json

@@ -24,7 +24,7 @@ aggregate("garage", {
                 inspect = {sender = "operator"}, repossess = {sender = "saga"}},
     grants = {customer = {"garage:view", "garage:write", "bike:read", "bike:write"}},
   },
-  decide = function(state, command) return {"renamed", name = command.name or command[1]} end,
+  decide = function(state, command) return {"renamed", name = command[1] == "rename" and command.name or "Inspected"} end,
   evolve = function(state, event) state.name = event.name end,
 })
 aggregate("bike", {
@@ -203,7 +203,7 @@ class declarations(unittest.TestCase):
                 self.assertEqual((REPAIRS + GARAGES).count(old), 1)
                 self.file.write_text((REPAIRS + GARAGES).replace(old, new))
                 checked = run_bv(self.folder, "node", "--config", "node.toml", "--check")
-                self.assertEqual(checked.returncode, 1, checked.stderr)
+                self.assertEqual(checked.returncode, 2, checked.stderr)
                 self.assertRegex(checked.stderr, r"repairs.lua:\d+: .*" + re.escape(expected))
 
     def test_access_can_be_added_over_stored_data(self) -> None:

@@ -145,7 +145,7 @@ class protocols(unittest.TestCase):
     def test_rpc(self) -> None:
         script = 'local dish = actor("dish", "jam"); dish:edit{vegan = false}; print(dish.state.vegan, dish.state.stock)'
         (self.node.folder / "script.lua").write_text(script)
-        done = run_bv(self.node, "repl", "--data-dir", "data", "script.lua")
+        done = run_bv(self.node, "repl", "--connect", str(self.node.folder / "data/rpc.sock"), "script.lua")
         self.assertEqual(done.stdout.split(), ["false", "nil"], done.stderr)
 
     def test_openapi_and_typescript_declare_no_default(self) -> None:

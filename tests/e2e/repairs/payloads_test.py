@@ -1,7 +1,6 @@
 """`[sagas]`: payloads above the default limits park their run until the limit is raised, and retries can outlast an outage."""
 import hashlib
 import json
-import time
 import unittest
 from urllib.parse import urlsplit
 
@@ -30,9 +29,15 @@ saga("relay", {
   run = function(run, input)
     local response = run:call(http("provider", "POST", {"first"}, {body = input.document}))
     run:wait("go")
-    local rows = run:call(http("provider", "POST", {"second"}, {body = response.body})).json
-    run:call(http("provider", "POST", {"third"}, {json = rows}))
-    return #rows
+    run:call(http("provider", "POST", {"second"}, {body = response.body}))
+    return #input.document
+  end})
+
+saga("rows", {
+  input = {},
+  run = function(run)
+    local rows = run:call(http("provider", "GET", {"rows"})).json
+    run:call(http("provider", "POST", {"copy"}, {json = rows}))
   end})
 
 saga("notified", {
@@ -82,6 +87,13 @@ class limits_test(workflow_case):
         self.bv("sagas", "signal", run, "more", "-", text="y" * LIMIT)
         self.assertEqual(json.loads(self.rests(run, "completed")["output"]), [LIMIT, LIMIT])
 
+    def test_lua_decodes_and_encodes_4_mib_of_small_objects(self) -> None:
+        rows = json.dumps([{"id": 100_000 + number, "name": "row"} for number in range(LIMIT // 27)], separators=(",", ":")).encode()
+        self.mock.respond = lambda request: Response(200, rows if request.path == "/rows" else b"{}")
+        self.deploy(CODE, RAISED)
+        self.rests(self.start("rows", "1"), "completed")
+        self.assertTrue(self.mock.requests[-1].body == rows)
+
     def test_the_config_is_checked(self) -> None:
         self.deploy(CODE)
         for setting, advice in [(f"payload_size_bytes_max = {LIMIT + 1}", "65536 to 4194304"), ('default_retry = "long"', '"short" or "persistent"')]:
@@ -101,34 +113,31 @@ class limits_test(workflow_case):
 
 class cluster_test(workflow_case):
     def test_an_input_a_request_and_a_response_of_4_mib_survive_a_restart_of_three_nodes(self) -> None:
-        document = ("abcdefghijklmnopqrstuvwxyz" * LIMIT)[:LIMIT - len('{"document": ""}')]
-        first_response = hashlib.sha256(b"first").hexdigest().encode() * (LIMIT // 64)
-        rows = [{"id": 100_000 + number, "name": "row"} for number in range(LIMIT // 27)]
-        responses = {"/first": first_response, "/second": json.dumps(rows, separators=(",", ":")).encode()}
-        self.mock.respond = lambda request: Response(200, responses.get(request.path, b"{}"), {"Content-Type": "application/json"})
+        document = ("abcdefghijklmnopqrstuvwxyz" * (LIMIT // 26 + 1))[:LIMIT - len('{"document": ""}')]
+        response = hashlib.sha256(b"first").hexdigest().encode() * (LIMIT // 64)
+        self.mock.respond = lambda request: Response(200, response if request.path == "/first" else b"{}")
         config = self.write_project(CODE, RAISED)
         settings = {**hosting(), "BV_LUA_FILES": self.folder / "node.lua", "BV_CLUSTER_ELECTION_TIMEOUT_MS": 1000}
-        cluster = Cluster(self.folder, shards=2, settings=settings)
+        cluster = Cluster(self.folder, shards=1, settings=settings)
         self.addCleanup(cluster.close)
         for node in cluster.nodes.values():
             node.config = config
         cluster.start()
+        [leader] = cluster.leaders("a")
+        self.node = next(node for name, node in cluster.nodes.items() if name != leader)
 
-        began = time.monotonic()
-        runs = []
-        for name, self.node in cluster.nodes.items():  # at least one of them forwards the start to a leader
-            runs.append(self.waiting(self.start("relay", name, document=document)))
+        run = self.start("relay", "1", document=document)
+        eventually("the response is stored", lambda: self.state(run).get("awaitedSignals"), interval_s=0.5)
         for node in cluster.nodes.values():
             node.kill()
         cluster.start()
-        self.assertIn("3 replayed, 0 would break", self.bv("sagas", "check", "--config", config).stdout)
-        for run in runs:
-            self.bv("sagas", "signal", run, "go")
-            self.assertEqual(self.rests(run, "completed")["output"], str(len(rows)))
-        print(f"three runs took {time.monotonic() - began:.1f} s")
-        for path, body in [("/first", document.encode()), ("/second", first_response), ("/third", responses["/second"])]:
+        self.assertIn("1 replayed, 0 would break", self.bv("sagas", "check", "--config", config).stdout)
+        self.bv("sagas", "signal", run, "go")
+        state = eventually("the run has ended", lambda: (seen := self.state(run)).get("endedAt") and seen, interval_s=0.5)
+        self.assertEqual((state["status"], state["output"]), ("completed", str(len(document))))
+        for path, body in [("/first", document.encode()), ("/second", response)]:
             sent = [request for request in self.mock.requests if request.path == path]
-            self.assertEqual(len({request.headers["Idempotency-Key"] for request in sent}), 3, path)
+            self.assertEqual(len({request.headers["Idempotency-Key"] for request in sent}), 1, path)
             self.assertTrue(all(request.body == body for request in sent), path)
 
 

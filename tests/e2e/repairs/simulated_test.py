@@ -59,6 +59,7 @@ SERVICES = """name = "workload"
 default_retry = "persistent"
 [[service]]
 name = "provider"
+status = 200
 body = '{"id": "c{n}"}'
 answer_after = "5ms..4s"
 fail_percent = 10

@@ -39,10 +39,21 @@ saga("borrow", {input = {book = "text"}, run = function(run, input)
   local child = run:call(to_saga("borrow", "next", {book = report.next.book}))
   return {fee = lent.events[1].fee, mail = mail.json.id, loans = #page.items, open = state.open, child = child.n, at = run:now()}
 end})
+saga("renew", {run = function(run)
+  run:call(http("bank", "POST", "/charges"), {compensate = function(charge) return http("bank", "DELETE", {"charges", charge.json.id}) end})
+  run:set_attributes({branch = "north"})
+  while true do
+    local _, request = run:wait("renew")
+    if request.days <= 30 then run:publish({days = request.days}) run:respond({granted = true}) break end
+    run:reject_signal("too_long")
+  end
+  return run:race({to_saga("renew", "child", {}, {restarts = 2})}, {timeout = hours(1)})
+end})
 """
 FEES = 'return {of = function(count) if count == 13 then reject("unlucky") end return eur(1) * count end}'
 PRELUDE = """local lent = {"lent", member = "ada", due = at "2030-02-01T00:00:00Z", fee = eur(7)}
 local function waiting() return workflow("borrow", "b1", {book = "dune"}):accept(lent):respond({json = {id = "m1"}}) end
+local function charged() return workflow("renew", "r1"):respond({json = {id = "c1"}}) end
 """
 PASSING = PRELUDE + """
 test("a command has its caller and its time", function()
@@ -79,6 +90,12 @@ test("a workflow compensates", function()
   workflow("borrow", "b1", {book = "dune"}):accept(lent):respond({status = 404}):then_compensated("http_404")
   waiting():signal("returned", {}):respond({}):respond():then_parked("script_failed")
 end)
+test("a workflow responds, publishes and races", function()
+  charged():then_compensations(http("bank", "DELETE", "/charges/c1")):then_attributes({branch = "north"})
+    :signal("renew", {days = 31}):then_rejected("too_long")
+    :signal("renew", {days = 9}):then_response({granted = true}):then_published({days = 9})
+    :expect(to_saga("renew", "child", {}, {restarts = 2})):time_out():then_completed({timed_out = true})
+end)
 test("a module", function()
   expect(require("fees").of(3), eur(3))
   expect_error("unlucky", function() require("fees").of(13) end)
@@ -112,6 +129,11 @@ FAILING = {
     'waiting():signal("lost")': "does not wait for the signal 'lost'",
     'waiting():then_compensations()': "the list of compensations differs\n    expected: none",
     'waiting():signal("returned", {}):respond({})\n:respond()': "the run is parked with script_failed: library.lua:31:",
+    'charged():then_attributes({branch = "south"})': "attributes.branch differs",
+    'charged():then_published({days = 1})': "actual:   nil",
+    'charged():signal("renew", {days = 31}):then_response({})': "the signal was rejected with too_long",
+    'charged():signal("renew", {days = 1}):then_rejected("too_long")': "actual:   none: {granted = true}",
+    'charged():signal("renew", {days = 1}):expect(to_saga("renew", "child"))': "restarts=2",
     'print("a\\27b") expect(1, 2)': "expected 2, got 1\n  | a\\u001bb",
     'while true do end': "script_limit",
 }
@@ -134,7 +156,7 @@ class lua_tests_test(unittest.TestCase):
 
     def test_right_tests_pass_and_store_nothing(self) -> None:
         before = sorted(self.folder.rglob("*"))
-        self.assertEqual(self.bv_test(), "7 passed, 0 failed\n")
+        self.assertEqual(self.bv_test(), "8 passed, 0 failed\n")
         self.assertEqual(sorted(self.folder.rglob("*")), before)
         (self.folder / "node.toml").unlink()
         self.assertEqual(self.bv_test("tests/more/loan_test.lua", "--lua", "library.lua", "--filter", "a module", "--verbose"),
@@ -147,7 +169,7 @@ class lua_tests_test(unittest.TestCase):
             lines.append(text.count("\n"))
         (self.folder / "tests/wrong_test.lua").write_text(text)
         printed = self.bv_test(code=1)
-        self.assertTrue(printed.endswith(f"\n7 passed, {len(FAILING)} failed\n"), printed)
+        self.assertTrue(printed.endswith(f"\n8 passed, {len(FAILING)} failed\n"), printed)
         for report, line, (body, message) in zip(re.split(r"^FAIL ", printed, flags=re.M)[1:], lines, FAILING.items(), strict=True):
             with self.subTest(body):
                 self.assertRegex(report, rf"^tests/wrong_test.lua: case \d+\n  tests/wrong_test.lua:{line}: ")
@@ -158,7 +180,7 @@ class lua_tests_test(unittest.TestCase):
         self.assertIn("missing", self.bv_test("missing", code=2))
         self.assertIn("--config FILE or --lua FILE", self.bv_test("--config", "missing.toml", code=2))
         (self.folder / "tests/broken_test.lua").write_text("\nx = = 1")
-        self.assertRegex(self.bv_test(code=1), r"(?s)tests/broken_test.lua:2:.*7 passed, 1 failed")
+        self.assertRegex(self.bv_test(code=1), r"(?s)tests/broken_test.lua:2:.*8 passed, 1 failed")
         (self.folder / "fees.lua").write_text("\n\nx = = 1")
         self.assertIn("fees.lua:3:", self.bv_test(code=1))
 

@@ -75,7 +75,9 @@ local function match_events(expected, actual)
   end
 end
 
-local function fault_text(fault) return fault.code .. (fault.message ~= "" and ": " .. fault.message or "") end
+local function fault_text(fault)
+  return fault.code .. (fault.message ~= "" and ": " .. fault.message or "") .. (fault.context ~= "" and " (" .. fault.context .. ")" or "")
+end
 
 -- Subjects -------------------------------------------------------------------------------------------------------------
 

@@ -2,7 +2,9 @@
 # covers: tools/server/lua/defined/core/field_options.cpp
 import json
 import subprocess
+import threading
 import unittest
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 from typing import Any
 
@@ -77,6 +79,28 @@ def start_node(folder: Path, source: str) -> Node:
 
 def run_bv(node: Node, *arguments: str) -> subprocess.CompletedProcess[str]:
     return subprocess.run([binary(), *arguments], cwd=node.folder, capture_output=True, text=True, timeout=60)
+
+
+class dish_handler(BaseHTTPRequestHandler):
+    """The dish as a remote aggregate."""
+
+    def do_POST(self) -> None:
+        results = []
+        for call in json.loads(self.rfile.read(int(self.headers["Content-Length"])))["calls"]:
+            result = {"id": call["id"], "state": call["state"]}
+            if call["op"] == "decide":
+                result["events"] = [{"edited": call["command"]["edit"]}]
+            for event in result.get("events") or call["events"]:
+                result["state"] |= event["edited"]
+            results.append(result)
+        body = json.dumps({"answers": results}).encode()
+        self.send_response(200)
+        self.send_header("Content-Length", str(len(body)))
+        self.end_headers()
+        self.wfile.write(body)
+
+    def log_message(self, *_: Any) -> None:
+        pass
 
 
 class protocols(unittest.TestCase):
@@ -191,13 +215,19 @@ class stored_data(unittest.TestCase):
             self.node.process = None
             self.assertRegex(self.node.log, expected)
 
-    def test_a_contract_reads_the_same_data_and_cannot_drop_the_union(self) -> None:
+    def test_a_remote_contract_reads_the_same_data_and_cannot_drop_the_union(self) -> None:
         (self.node.folder / "meson.build").write_text("project('menu', 'cpp')\n")
         self.assertEqual(run_bv(self.node, "export", "dish", "--lua", "menu.lua").returncode, 0)
         (self.node.folder / "menu.lua").write_text(TALLY)
+        handler = self.enterContext(ThreadingHTTPServer(("127.0.0.1", 0), dish_handler))
+        threading.Thread(target=handler.serve_forever).start()
+        self.addCleanup(handler.shutdown)
         with open(self.node.folder / "node.toml", "a") as config:
-            config.write('[remote]\naggregates = ["contracts/dish.capnp unix:handler.sock"]\n')
-        self.assertEqual(run_bv(self.node, "node", "--config", "node.toml", "--check").returncode, 0)
+            config.write(f'[remote]\naggregates = ["contracts/dish.capnp http://127.0.0.1:{handler.server_port}"]\n')
+        edited = self.node.start().request("POST", "/api/actors/dish/d/edit", {"vegan": False}, user="ada")
+        self.assertTrue(edited.ok, edited.body)
+        self.assertEqual(fields_of(self.node.request("GET", "/api/actors/dish/d", user="ada").json), {"stock": 0, "vegan": False})
+        self.assertEqual(self.node.stop(), 0)
         contract = self.node.folder / "contracts/dish.capnp"
         contract.write_text(contract.read_text().replace("vegan :union { absent @10 :Void; value @11 :Bool $Bv.optional; }", "vegan @10 :Bool;"))
         self.node.spawn()

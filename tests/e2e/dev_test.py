@@ -263,8 +263,7 @@ class typescript_test(project_test):
         self.edit("contracts/types.capnp", "strut BookingRow", "struct BookingRow")
         self.expect("reloaded")
 
-        # It passes every check, because --write-manifest exits in serve().
-        self.edit("src/main.ts", '.sock" });', '.sock" }).close();\nprocess.exit(7);')
+        self.edit("src/main.ts", "serve([", 'if (!process.argv.includes("--write-manifest")) process.exit(7);\nserve([')
         self.assertIn("the handler ended with exit code 7", self.expect("not reloaded"))
         self.assertEqual(self.rejection(), "this booking ID is taken")
         self.assertIn("confirmed", self.shell("echo 'return booking(\"b1\").state.status' | bv repl -"))

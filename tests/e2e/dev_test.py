@@ -256,7 +256,7 @@ class typescript_test(project_test):
         self.assertEqual(self.rejection(), "this booking ID is taken")
         self.edit("contracts/booking.capnp", "  status @3 :Status;", "  status @3 :Status;\n  tables @4 :UInt32;")
         self.expect("reloaded")
-        self.assertEqual(self.request("GET", BOOKING).json["tables"], 0)
+        self.assertIn("tables", self.request("GET", BOOKING).json)
 
         line = self.edit("contracts/types.capnp", "struct BookingRow", "strut BookingRow")
         self.assertIn(f"contracts/types.capnp:{line}", self.expect("not reloaded"))

@@ -1,11 +1,12 @@
 // A reload replaces the node's process, so the code runs exactly as under `bv node`:
 //
-//   a file changes -> build -> `bv node --check` -> stop the old node -> start the new one
-//                       |            |                                         | fails
-//                       +------------+--> the old node keeps serving           +--> start the old code from a snapshot
+//   a file changes -> build -> load the code -> stop the old node -> start the new one
+//                       |            |                                     | fails
+//                       +------------+--> the old node keeps serving       +--> start the old code from a snapshot
 //
-// The check uses an empty data directory. Only a start can tell whether a change fits the stored data, because a node
-// that stops takes back the contract changes that no stored event needs (contract_rollback.hpp).
+// Loading finds the common mistakes. `bv node --check` would find a few more, such as conflicting routes, but takes
+// longer than the start that also finds them. Only a start can tell whether a change fits the stored data, because a
+// node that stops takes back the contract changes that no stored event needs (contract_rollback.hpp).
 #include "tools/cli/dev/dev_command.hpp"
 
 #include <fmt/format.h>
@@ -83,8 +84,7 @@ class supervisor {
     if (next.project.handler) {
       BV_ASSIGN(next.main_module, typescript_.build(*next.project.handler, stamps_, scratch_dir_));
     }
-    BV_TRY(run_step("`bv node --check`", {.arguments = {"node", "--config", config_file, "--check"},
-                                          .variables = {{"BV_NODE_DATA_DIR", scratch_dir_ + "/no-data"}}}));
+    BV_TRY(check_code(platform_, next.project.config, scratch_dir_ + "/no-data"));
     next.snapshot = source_snapshot::read(scope_);
     BV_ASSIGN(next.sockets, open_sockets(next.project, current_ ? current_->sockets : listening_sockets()));
     return next;

@@ -94,6 +94,7 @@ result<dev_project> read_project(const program& platform) {
                    "node.toml names no code: list Lua files in [lua] files, or a handler in [remote]");
 
   dev_project project;
+  project.config = *config;
   project.scope = scope_of(*config);
   project.uses_tls = !config->of<tls::settings>().certificate.empty();
   if (!handlers.empty() && path_exists("tsconfig.json")) {
@@ -109,6 +110,15 @@ result<dev_project> read_project(const program& platform) {
       project.other_listeners.push_back(*address);
   }
   return project;
+}
+
+result<void> check_code(const program& platform, node_config config, const std::string& missing_data_dir) {
+  config.node.data_dir = missing_data_dir;
+  const auto loaded = with_loaded_domains(platform, config, [](const runtime::note&) {});
+  if (loaded) return {};
+  const auto& why = loaded.error();
+  const bool names_place = why.context.empty() || why.message.starts_with(why.context);
+  return failure(error_kind::invalid, "step_failed", (names_place ? "" : why.context + ": ") + why.message + "\n");
 }
 
 }  // namespace bv::tools::dev

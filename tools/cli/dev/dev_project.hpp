@@ -23,6 +23,7 @@ struct typescript_handler {
 
 /// What `bv dev` needs of the config in the current directory.
 struct dev_project {
+  node_config config;
   source_scope scope;
   std::optional<typescript_handler> handler;
   std::optional<listen_address> http;
@@ -35,5 +36,8 @@ result<void> check_directory();
 
 /// Errors: `step_failed` with the config's problems as its message; `no_project` if it names no code.
 result<dev_project> read_project(const program& platform);
+
+/// Loads the Lua files, contracts and manifests as a node without stored data would. Error `step_failed`.
+result<void> check_code(const program& platform, node_config config, const std::string& missing_data_dir);
 
 }  // namespace bv::tools::dev

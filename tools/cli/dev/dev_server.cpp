@@ -27,6 +27,7 @@ void relay_node_line(std::string_view line) {
   const auto rest = line.substr(line.find(' ') + 1);  // after the time
   constexpr std::array routine{"info node: ", "info http: serving", "info rpc: listening",
                                "info access: auth mode dev"};
+  if (line.find(": some contract elements have no $Bv.scope") != line.npos) return;
   if (std::ranges::none_of(routine, [&](const char* start) { return rest.starts_with(start); })) relay_line(line);
 }
 

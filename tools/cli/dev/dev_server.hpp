@@ -14,7 +14,7 @@ namespace bv::tools::dev {
 /// wait in the kernel's queue.
 using listening_sockets = std::map<std::string, std::shared_ptr<edge::listening_socket>>;
 
-/// A state of the project that has passed the checks.
+/// A state of the project that has been built and loaded.
 struct code_version {
   dev_project project;
   source_stamps stamps;

@@ -54,14 +54,14 @@ class released_test(unittest.TestCase):
         self.addCleanup(node.close)
         with tarfile.open(release / "killed.tar.xz") as packed:
             packed.extractall(node.folder)
-        node.start().close()
-        node.settings.clear()
         words = [binary(), "sagas", "check", "--data-dir", node.folder / "data"]
         checked = subprocess.run(words, capture_output=True, text=True, timeout=60)
         self.assertEqual(checked.stdout, "unfinished runs: 1 replayed, 0 would break\n", checked.stderr)
+        node.start().close()
+        node.settings.clear()
         kept = json.loads((release / "killed.json").read_text())
         self.compare(node.start(), kept)
-        self.finish_sagas(node, kept)
+        self.approve_waiting_saga(node, kept)
         self.go_on(node)
 
     def compare(self, node: Node, kept: dict) -> None:
@@ -87,6 +87,13 @@ class released_test(unittest.TestCase):
         [name] = [name for name, before in kept["entities"].items()
                   if name.startswith("saga/") and before["state"]["status"] == "running"]
         eventually(f"{name} has ended", lambda: node.request("GET", f"/api/actors/{name}", user="auditor").json["status"] == "compensated")
+
+    def approve_waiting_saga(self, node: Node, kept: dict) -> None:
+        """The signal completes it, unless its deadline has passed."""
+        [name] = [name for name, before in kept["entities"].items() if name.startswith("saga/") and before["state"]["status"] == "running"]
+        node.request("POST", f"/api/sagas/{name.removeprefix('saga/')}/signals/approved", {}, "boss")
+        state = node.wait_for_field(f"/api/actors/{name}", "status", "completed", "compensated", user="auditor")
+        self.assertEqual(state["cause"], "none" if state["status"] == "completed" else "deadline")
 
     def go_on(self, node: Node) -> None:
         """The accounts of then pay and are paid, the shelves of then sell, and the books are still right."""

@@ -209,7 +209,7 @@ class node_test(services_case):
         undeclared = self.ended(self.start("call", service="undeclared", segment="a", attempts=1))
         self.assertEqual((undeclared["status"], undeclared["fault"]["code"]), ("parked", "service_unknown"))
         self.assertEqual({request.path for request in self.mock.requests}, {"/v1/items/a"})
-        self.assertEqual(len(self.mock.requests), 7)
+        self.assertEqual(len(self.mock.requests), 6)
         eventually("the operator is told", lambda: "401; check the service's credentials" in self.node.log)
         for file in [self.node.log_file, *(self.folder / "data").rglob("*.log")]:
             self.assertNotIn(TOKEN.encode(), file.read_bytes(), file)

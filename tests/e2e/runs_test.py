@@ -70,7 +70,7 @@ saga("faulty", {input = {}, run = function() error("a bug") end})
 """
 
 SCRIPT = """
-local function reaches(run, status) await(run, function(state) return state.status == status end, 60) end
+local function reaches(run, status) await(run, function(state) return state.status == status end, 30) end
 
 as("ada", function()
   start_saga("delivery", "r1", {city = "Bern"})
@@ -91,7 +91,7 @@ supply_result("stuck", "supplied", nil, "passed by hand")
 desk("d"):open()
 redrive_saga("stuck", "redriven")
 compensate_saga("faulty", "r1", "cannot be corrected")
-for place, status in ipairs{"compensated", "completed", "completed", "compensated"} do reaches(parked[place], status) end
+for place, status in ipairs{"compensated", "completed", "completed", "cancelled"} do reaches(parked[place], status) end
 
 reaches(start_saga("tour", "r1"), "completed")
 if sim then sim.run(1) end
@@ -200,9 +200,13 @@ class users_test(unittest.TestCase):
 
     def test_concurrent_senders_each_get_their_own_result(self) -> None:
         run = self.start("many")
+        keyed = WAIT | {"Idempotency-Key": "first"}
+        self.assertEqual(self.post("ada", run + "/signals/tip", {"amount": 0}, keyed).json, {"total": 0})
         with ThreadPoolExecutor(16) as pool:
-            totals = list(pool.map(lambda _: self.post("ada", run + "/signals/tip", {"amount": 1}, WAIT).json["total"], range(100)))
-        self.assertEqual(sorted(totals), list(range(1, 101)))
+            totals = list(pool.map(lambda _: self.post("ada", run + "/signals/tip", {"amount": 1}, WAIT).json["total"], range(210)))
+        self.assertEqual(sorted(totals), list(range(1, 211)))
+        # The run's state has only the last 200 responses.
+        self.assertEqual(self.post("ada", run + "/signals/tip", {"amount": 0}, keyed).json, {"total": 0})
 
     def test_a_full_queue_asks_its_sender_to_retry(self) -> None:
         run = self.start("full")

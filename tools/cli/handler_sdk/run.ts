@@ -110,10 +110,9 @@ type AnyCompensation = Compensation<never> | null | undefined;
 interface PendingStep {
   source: string;
   calls: readonly Call[];
-  compensations: readonly AnyCompensation[] | undefined;
   /** What a replay must repeat besides the calls. */
   identity: Json;
-  options: Json;
+  options: StepOptions & { compensate?: readonly AnyCompensation[] | undefined };
   resolve: (outcomes: Outcome[]) => void;
 }
 
@@ -141,10 +140,11 @@ interface Replay {
   update?: RunUpdate;
 }
 
-function fullCall(call: Call): Json {
+function checkCall(call: Call): void {
   if (!(call instanceof Call)) throw new Error("expected a call, such as the result of to(), http(), query() or code()");
-  return { ...call.target, ...call.data };
 }
+
+const fullCall = (call: Call): Json => ({ ...call.target, ...call.data });
 
 const resultOrFault = <Result>(call: Call<Result>, { value, fault }: Outcome): ResultOrFault<Result> =>
   fault ? [null, fault] : [call.resultOf(value), null];
@@ -250,7 +250,7 @@ export class Run<Input> {
   wait<const Name extends string>(signals: Name | readonly Name[], timeout: number | Date | NextTime | null | undefined): Promise<Signal<Name> | null>;
   wait(signals: string | readonly string[], timeout?: number | Date | NextTime | null): Promise<Signal | null> {
     const identity = { signals: [signals].flat(), until: optionalDeadlineOf(timeout) };
-    const outcomes = this.#step(callerOf(this.wait), [], undefined, copyOf(identity), {});
+    const outcomes = this.#step(callerOf(this.wait), [], copyOf(identity), {});
     return outcomes.then(([outcome]) => (outcome!.value ? (this.#received("name", outcome!) as Signal) : null));
   }
 
@@ -346,28 +346,18 @@ export class Run<Input> {
   }
 
   #calls(source: string, calls: readonly Call[], options: StepOptions & { compensate?: unknown }, identity: Json): Promise<Outcome[]> {
-    const { compensate, timeout, attemptTimeout, heartbeatTimeout, retryDelay, retryDelayMax, ...rest } = options;
-    const compensations = (compensate as readonly AnyCompensation[] | undefined)?.slice();
-    // A mistake is thrown here, where the stack trace has its line.
-    for (const compensation of compensations ?? []) if (compensation && typeof compensation !== "function") fullCall(compensation);
-    const details = {
-      ...rest,
-      calls: calls.map(fullCall),
-      timeoutMs: limitOf(timeout),
-      attemptTimeoutMs: limitOf(attemptTimeout),
-      heartbeatTimeoutMs: limitOf(heartbeatTimeout),
-      retryDelayMs: limitOf(retryDelay),
-      retryDelayMaxMs: limitOf(retryDelayMax),
-    };
-    return this.#step(source, calls, compensations, identity, details);
+    const compensate = (options.compensate as readonly AnyCompensation[] | undefined)?.slice();
+    calls.forEach(checkCall);
+    for (const compensation of compensate ?? []) if (compensation && typeof compensation !== "function") checkCall(compensation);
+    return this.#step(source, calls, identity, { ...options, compensate });
   }
 
   #value<Result>(source: string, identity: Json): Promise<Result> {
-    return this.#step(source, [], undefined, copyOf(identity), {}).then(([outcome]) => outcome!.value);
+    return this.#step(source, [], copyOf(identity), {}).then(([outcome]) => outcome!.value);
   }
 
-  #step(source: string, calls: readonly Call[], compensations: PendingStep["compensations"], identity: Json, options: Json): Promise<Outcome[]> {
+  #step(source: string, calls: readonly Call[], identity: Json, options: PendingStep["options"]): Promise<Outcome[]> {
     const { pending } = this.#active();
-    return new Promise((resolve) => pending.push({ source, calls, compensations, identity, options, resolve }));
+    return new Promise((resolve) => pending.push({ source, calls, identity, options, resolve }));
   }
 }

@@ -95,8 +95,8 @@ function misuseOf([step, second]: PendingStep[], ended: boolean, lastSource: str
 }
 
 /** The compensations of the step after the history. A function stays one until the node sends the step's outcomes. */
-function compensationsOf({ calls, compensations }: PendingStep, { outcomes }: ReplayCall): AnyCompensation[] | undefined {
-  return compensations?.map((compensation, index) => {
+function compensationsOf({ calls, options }: PendingStep, { outcomes }: ReplayCall): AnyCompensation[] | undefined {
+  return options.compensate?.map((compensation, index) => {
     if (typeof compensation !== "function" || !outcomes) return compensation;
     const outcome = outcomes[index];
     const built: unknown = outcome && synchronous("a compensation's function", compensation(calls[index]!.resultOf(outcome.value) as never));
@@ -105,11 +105,23 @@ function compensationsOf({ calls, compensations }: PendingStep, { outcomes }: Re
   });
 }
 
+function describeOptions({ compensate: _, timeout, attemptTimeout, heartbeatTimeout, retryDelay, retryDelayMax, ...rest }: PendingStep["options"]): Json {
+  return {
+    ...rest,
+    timeoutMs: limitOf(timeout),
+    attemptTimeoutMs: limitOf(attemptTimeout),
+    heartbeatTimeoutMs: limitOf(heartbeatTimeout),
+    retryDelayMs: limitOf(retryDelay),
+    retryDelayMaxMs: limitOf(retryDelayMax),
+  };
+}
+
 function describeStep(step: PendingStep, call: ReplayCall): Json {
+  const calls = step.calls.length > 0 ? step.calls.map(fullCall) : undefined;
   const compensations = compensationsOf(step, call)?.map((compensation) =>
     typeof compensation === "function" ? { kind: "fromResult" } : compensation && fullCall(compensation),
   );
-  return { step: { source: step.source, ...step.identity, ...step.options, compensations } };
+  return { step: { source: step.source, ...step.identity, ...describeOptions(step.options), calls, compensations } };
 }
 
 const describeUpdate = (update: RunUpdate): Json => ({

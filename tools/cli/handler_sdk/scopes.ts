@@ -18,7 +18,7 @@ interface Scope {
 
 const scopes = new AsyncLocalStorage<Scope>();
 
-function expectEnding(kind: "rejected" | "continued", callee: (...parameters: never[]) => unknown): void {
+function expectEnding(kind: "rejected" | "continued", callee: Callee): void {
   const scope = scopes.getStore();
   if (scope) scope.ending ??= { kind, source: callerOf(callee) };
 }

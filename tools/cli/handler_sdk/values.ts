@@ -96,6 +96,12 @@ function memberOf(union: unknown): [string, unknown] {
 const jsonDepthMax = 30;
 const stringOrNumber = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
 
+/** Most strings have none of these characters, and can be written and copied as they are. */
+const escapeOrSurrogate = /["\\\u0000-\u001f\ud800-\udfff]/;
+
+const isPlainObject = (value: unknown): value is Json =>
+  typeof value === "object" && value !== null && Object.getPrototypeOf(value) === Object.prototype;
+
 /** Like JSON.parse, but an integer that a number would round becomes a bigint. */
 function parseJson(json: string): unknown {
   // Every decision has a 16-digit `random`, which is below 2^53.
@@ -115,20 +121,26 @@ function parseJson(json: string): unknown {
  * more may already be rounded. It gets an exponent, which the node rejects in an integer field.
  */
 function toJson(value: unknown, depth = 0): string {
-  if (typeof value === "string") return JSON.stringify(value.replace(/\p{Surrogate}/gu, "\ufffd"));
+  if (typeof value === "string")
+    return escapeOrSurrogate.test(value) ? JSON.stringify(value.replace(/\p{Surrogate}/gu, "\ufffd")) : `"${value}"`;
   if (typeof value === "boolean" || typeof value === "bigint") return String(value);
   if (typeof value === "number" && Number.isFinite(value))
     return Math.abs(value) > Number.MAX_SAFE_INTEGER ? value.toExponential() : String(value);
   if (value === null || value === undefined) return "null";
   if (value instanceof Date) return `"${value.toISOString()}"`;
   if (depth >= jsonDepthMax) throw new Error("a value is nested too deeply, or contains itself");
-  if (Array.isArray(value)) return `[${Array.from(value, (element) => toJson(element, depth + 1)).join(",")}]`;
-  const kind = Object.prototype.toString.call(value).slice(8, -1);
-  if (kind !== "Object") throw new Error(`${kind === "Number" ? value : `a ${kind}`} cannot be sent as JSON`);
   let members = "";
-  for (const [name, member] of Object.entries(value))
-    if (member !== undefined) members += `,${toJson(name)}:${toJson(member, depth + 1)}`;
-  return `{${members.slice(1)}}`;
+  if (Array.isArray(value)) {
+    for (const element of value) members += (members ? "," : "") + toJson(element, depth + 1);
+    return `[${members}]`;
+  }
+  const kind = isPlainObject(value) ? "Object" : Object.prototype.toString.call(value).slice(8, -1);
+  if (kind !== "Object") throw new Error(`${kind === "Number" ? value : `a ${kind}`} cannot be sent as JSON`);
+  for (const name of Object.keys(value)) {
+    const member = (value as Json)[name];
+    if (member !== undefined) members += `${members ? "," : ""}${toJson(name)}:${toJson(member, depth + 1)}`;
+  }
+  return `{${members}}`;
 }
 
 /** For JSON without a contract, in which the node would round an integer that needs more than 64 bits. */
@@ -140,9 +152,18 @@ function checkIntegers(title: string, value: unknown): void {
       throw new Error(`${title} has the integer ${token}, which needs more than 64 bits; convert it to a string`);
 }
 
-/** Later changes to the value do not reach the copy. */
-function copyOf<Value>(value: Value): Value {
-  return parseJson(toJson(value)) as Value;
+/** The value as it would return from JSON. Later changes to it do not reach the copy. */
+function copyOf<Value>(value: Value, depth = 0): Value {
+  if (typeof value === "string" ? !escapeOrSurrogate.test(value) : typeof value === "boolean") return value;
+  if (Number.isSafeInteger(value)) return (value || 0) as Value;
+  if (depth < jsonDepthMax && Array.isArray(value)) return Array.from(value, (element) => copyOf(element, depth + 1)) as Value;
+  if (depth >= jsonDepthMax || !isPlainObject(value) || Object.hasOwn(value, "__proto__")) return parseJson(toJson(value, depth)) as Value;
+  const copy: Json = {};
+  for (const name of Object.keys(value)) {
+    const member = value[name];
+    if (member !== undefined) copy[name] = copyOf(member, depth + 1);
+  }
+  return copy as Value;
 }
 
 // Source lines
@@ -177,14 +198,41 @@ function sourceOfFrame(frame: string): string {
   return source;
 }
 
-/** The file and line that have called `callee`. */
-function callerOf(callee: (...parameters: never[]) => unknown): string {
-  const trace = { stack: "" };
-  const limit = Error.stackTraceLimit;
+type Callee = (...parameters: never[]) => unknown;
+
+/** The stack trace of one frame, as `format` returns it. */
+function traceOfCaller(callee: Callee, format: typeof Error.prepareStackTrace): unknown {
+  const trace = { stack: undefined };
+  const { stackTraceLimit, prepareStackTrace } = Error;
   Error.stackTraceLimit = 1;
-  Error.captureStackTrace(trace, callee);
-  Error.stackTraceLimit = limit;
-  return sourceOfFrame(trace.stack.slice(trace.stack.indexOf("\n") + 1));
+  Error.prepareStackTrace = format;
+  try {
+    Error.captureStackTrace(trace, callee);
+    return trace.stack;
+  } finally {
+    Error.stackTraceLimit = stackTraceLimit;
+    Error.prepareStackTrace = prepareStackTrace;
+  }
+}
+
+const firstCallSite = (_: Error, [site]: NodeJS.CallSite[]): unknown => site;
+/** By script and position. Every replayed step needs its source, and formatting a frame is slow. */
+const sourcesOfCallers = new Map<unknown, Map<number, string>>();
+
+/** The file and line that have called `callee`. */
+function callerOf(callee: Callee): string {
+  const site = traceOfCaller(callee, firstCallSite) as NodeJS.CallSite | undefined;
+  if (!site) return "";
+  const script = site.getFileName();
+  if (!sourcesOfCallers.has(script)) sourcesOfCallers.set(script, new Map());
+  const sources = sourcesOfCallers.get(script)!;
+  const position = site.getPosition();
+  if (!sources.has(position)) {
+    // Only the formatted trace has the original lines if Node or a loader applies source maps.
+    const trace = String(traceOfCaller(callee, Error.prepareStackTrace));
+    sources.set(position, sourceOfFrame(trace.slice(trace.indexOf("\n") + 1)));
+  }
+  return sources.get(position)!;
 }
 
 const sdkFile = (() => callerOf(callerOf).replace(/\d+$/, ""))();

@@ -136,7 +136,7 @@ class features_test(with_node):
         self.assertEqual(self.output("triesAll"), [[1, None], [None, {"kind": "conflict", "code": "declined", "message": "the card was declined"}]])
 
         self.post(f"/api/sagas/trial-{held[0]}/cancel")
-        self.state(held[0], status="compensated")
+        self.state(held[0], status="cancelled")
         self.assertEqual(self.effects(held[0]), ["attempt 1", "aborted: the run is being compensated", "undo"])
         self.assertEqual(self.output("fallsSilent"), "heartbeat_timeout")
         self.assertCountEqual(self.effects("timesOut", 3)[:3], ["attempt 1", "aborted: a newer attempt has started", "attempt 2"])
@@ -154,10 +154,10 @@ class features_test(with_node):
         self.post("/api/sagas/trial-refundsAfterCancel/cancel")
         self.state("refundsAfterCancel", status="compensating")
         self.release("refundsAfterCancel")
-        self.state("refundsAfterCancel", status="compensated")
+        self.state("refundsAfterCancel", status="cancelled")
         self.assertEqual(self.effects("refundsAfterCancel"), ["attempt 1", "refund released"])
 
-        self.assertEqual(self.fault("corrected")["code"], "declined")
+        self.assertEqual(self.state("corrected", status="parked")["steps"][0]["fault"]["code"], "declined")
         self.restart_handler("EDITED=1")
         self.post("/api/sagas/trial-corrected/redrive")
         self.state("corrected", status="compensated")
@@ -172,7 +172,7 @@ class features_test(with_node):
         self.assertEqual(self.output("continues"), [None])
         self.assertEqual(self.fault("escalates")["code"], "broken")
         self.state("cancelsChild", status="completed")
-        self.state("of-trial-cancelsChild", status="compensated")
+        self.state("of-trial-cancelsChild", status="cancelled")
         self.state("detaches", status="compensated")
         self.post("/api/sagas/trial-of-trial-detaches/signals/go", {"payload": "alone"})
         self.assertEqual(self.output("of-trial-detaches"), "alone")
@@ -232,7 +232,7 @@ class restarts_test(with_node):
 
     def test_a_restarted_handler_resumes_from_the_last_heartbeat(self) -> None:
         def is_recorded() -> bool:
-            return b"heartbeatRecorded" in self.node.request("GET", "/api/actors/saga/trial-resumes/events", user="boss").body
+            return b"heartbeat_recorded" in self.node.request("GET", "/api/actors/saga/trial-resumes/events", user="boss").body
         self.start("resumes", "holds", "renamed")
         eventually("the heartbeat is recorded", is_recorded)
         self.effects("holds", 1)

@@ -92,6 +92,19 @@ std::vector<run::outcome> stored_outcomes_or(const run::state& now, const run::o
   return outcomes;
 }
 
+/// A function can end with the fault of a call. It then names that step, which marks the message as not the function's
+/// own, so the run's users do not see it.
+run::fault with_origin(const run::state& now, run::fault fault) {
+  constexpr std::size_t compared_size_bytes = 100;  // a language may have shortened the message
+  const auto start = std::string_view(fault.message).substr(0, compared_size_bytes);
+  for (const auto& record : now.history)
+    for (const auto& outcome : record.outcomes)
+      if (outcome.fault && outcome.fault->code == fault.code && !start.empty() &&
+          outcome.fault->message.starts_with(start))
+        fault.step = outcome.fault->step;
+  return fault;
+}
+
 /// The last outcome of a race that its calls have decided.
 run::outcome race_result(const std::vector<run::outcome>& outcomes) {
   if (const auto winner = std::ranges::find_if(outcomes, wins_race); winner != outcomes.end())
@@ -162,8 +175,9 @@ void follow_proposal(const definitions& known, const run::state& now, unfolding&
                    fact ? out.happened(*std::move(fact)) : park_workflow(now, out, fact.error(), ctx.now);
                  },
                  [&](const run::reject_run& rejection) {
-                   if (now.point_of_no_return_passed) return out.happened(parked_by(rejection.fault, ctx.now));
-                   undo_all(nullptr, now, out, run::cause::failure, rejection.fault, ctx.now);
+                   if (now.point_of_no_return_passed)
+                     return out.happened(parked_by(with_origin(now, rejection.fault), ctx.now));
+                   undo_all(nullptr, now, out, run::cause::failure, with_origin(now, rejection.fault), ctx.now);
                  },
                  [&](const run::report_delay& delay) {
                    out.happened(run::delayed{delay.fault, ctx.now});

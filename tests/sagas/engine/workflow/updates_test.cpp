@@ -56,6 +56,20 @@ TEST_CASE("updates: a participant may send only its own signals") {
   CHECK(send("cook", "add").empty());
 }
 
+TEST_CASE("updates: a rejection that repeats the fault of a call names its step, and an own one does not") {
+  const auto hold = [](test_run& run) {
+    const auto fault = run.attempt(command("bank", "b", "hold")).fault.value();
+    return workflow_rejection{fault.code, run.input() == "own" ? "declined" : fault.message};
+  };
+  for (const std::string input : {"own", "rethrown"}) {
+    saga_world world({workflow_of("hold", hold)});
+    world.participants = rejecting("hold");
+    start_workflow(world, "hold", input);
+    world.run_until_quiet();
+    CHECK(world.saga("hold-1").fault.value().step.empty() == (input == "own"));
+  }
+}
+
 TEST_CASE("updates: too many attributes park the run") {
   const auto tag = [](test_run& run) {
     for (std::size_t i = 0; i <= attributes_max; ++i) run.updates().set_attribute("a" + std::to_string(i), "x");

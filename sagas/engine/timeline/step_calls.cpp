@@ -39,10 +39,12 @@ std::vector<branch> planned_compensations(const run::state& state, std::uint32_t
   return workflow_branches(then);
 }
 
-std::vector<branch> planned_calls(const run::plan& plan) {
+std::vector<branch> planned_calls(const std::vector<run::stored_call>& stored) {
   std::vector<branch> calls;
-  calls.reserve(plan.calls.size());
-  for (const auto& stored : plan.calls) calls.push_back({static_cast<std::uint16_t>(calls.size()), to_call(stored)});
+  calls.reserve(stored.size());
+  for (std::size_t number = 0; number < stored.size(); ++number)
+    if (stored[number].kind != run::call_kind::none)
+      calls.push_back({static_cast<std::uint16_t>(number), to_call(stored[number])});
   return calls;
 }
 
@@ -51,7 +53,7 @@ result<std::vector<branch>> calls_of_step(const definitions& known, std::string_
   if (step >= state.steps.size()) return std::vector<branch>{};
   if (state.is_workflow)
     return compensation ? planned_compensations(state, step, state.history[step].plan.compensations)
-                        : planned_calls(state.history[step].plan);
+                        : planned_calls(state.history[step].plan.calls);
   const auto* saga = known.find(state.definition, state.version);
   BV_TRY(check_resumable(saga, state));
   BV_ASSIGN(const auto input, saga->decode_input(state.input));

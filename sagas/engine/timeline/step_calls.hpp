@@ -8,8 +8,8 @@
 
 namespace bv::sagas {
 
-/// The calls that a stored workflow step makes.
-std::vector<branch> planned_calls(const run::plan& plan);
+/// The calls, or the compensations, that a workflow's step has stored.
+std::vector<branch> planned_calls(const std::vector<run::stored_call>& stored);
 
 /// The calls that compensate a workflow's step, given the compensations that its plan had at some time.
 std::vector<branch> planned_compensations(const run::state& state, std::uint32_t step,

@@ -91,22 +91,22 @@ result<std::optional<bv_saga_attempt>> timeline_page::attempt_before(std::uint64
   result<std::vector<branch>> calls;
   // The state has only the current iteration, and only the last plan of a step that was redriven.
   const run::step_planned* planned = nullptr;
-  if (state.is_workflow && !cursor_.compensating) {
+  const std::vector<run::stored_call>* compensations = nullptr;
+  if (state.is_workflow && (!cursor_.compensating || cursor_.iteration != state.iteration)) {
     BV_ASSIGN(planned, events_.plan_before(version, position->step));
+  }
+  if (state.is_workflow && cursor_.compensating) {
+    BV_ASSIGN(compensations, events_.compensations_before(version, position->step));
   }
   if (planned) {
     attempt.step = planned->name;
     attempt.source = planned->plan.source;
-    calls = planned_calls(planned->plan);
+    calls = planned_calls(compensations ? *compensations : planned->plan.calls);
   } else if (cursor_.iteration != state.iteration) {
     attempt.step = "step " + std::to_string(position->step + 1);
   } else if (position->step < state.steps.size()) {
     attempt.step = state.steps[position->step].name;
     if (state.is_workflow) attempt.source = state.history[position->step].plan.source;
-    const std::vector<run::stored_call>* compensations = nullptr;
-    if (state.is_workflow && cursor_.compensating) {
-      BV_ASSIGN(compensations, events_.compensations_before(version, position->step));
-    }
     calls = compensations ? planned_compensations(state, position->step, *compensations)
                           : calls_of(position->step, cursor_.compensating);
   } else {
@@ -258,9 +258,8 @@ result<bool> timeline_page::describe(const run::event& event, bv_saga_entry& ent
     BV_ASSIGN(entry.attempt, attempt_before(entry.version));
   }
   if (entry.fault) entry.fault = without_callback_secrets(*std::move(entry.fault));
-  const bool has_no_compensation =
-      entry.kind == kind::step_compensated && entry.attempt && entry.attempt->calls.empty();
-  return !has_no_compensation;
+  const bool knows_calls = entry.attempt && (state.is_workflow || cursor_.iteration == state.iteration);
+  return entry.kind != kind::step_compensated || !knows_calls || !entry.attempt->calls.empty();
 }
 
 result<void> timeline_page::add_entries(bv_saga_timeline& page, std::size_t count_max) {

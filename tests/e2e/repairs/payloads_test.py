@@ -1,10 +1,11 @@
 """`[sagas]`: payloads above the default limits park their run until the limit is raised, and retries can outlast an outage."""
 import hashlib
 import json
+import subprocess
 import unittest
 from urllib.parse import urlsplit
 
-from bv_node import eventually, hosting
+from bv_node import binary, eventually, hosting
 from cluster import Cluster
 from mock_service import Response
 from workflow_case import workflow_case
@@ -93,6 +94,14 @@ class limits_test(workflow_case):
         self.deploy(CODE, RAISED)
         self.rests(self.start("rows", "1"), "completed")
         self.assertTrue(self.mock.requests[-1].body == rows)
+
+    def test_the_embedded_repl_takes_the_limit_from_its_config(self) -> None:
+        script = """local run = start_saga("relay", "1", {document = ("x"):rep(2000000)})
+                    print(await(run, function(state) return #state.awaited_signals > 0 end, 60).status)"""
+        words = [binary(), "repl", "--embedded", "--apps", "none", "--config", self.write_project(CODE, RAISED), "--lua", "node.lua", "-"]
+        done = subprocess.run(words, cwd=self.folder, input=script, capture_output=True, text=True, timeout=120)
+        self.assertEqual(done.stdout, "running\n", done.stderr)
+        self.assertEqual(len(self.mock.requests[0].body), 2_000_000)
 
     def test_the_config_is_checked(self) -> None:
         self.deploy(CODE)

@@ -1,9 +1,12 @@
 """An operator repairs parked runs with `bv deadletters`: one at a time and as a filtered set, with an audit record."""
 # covers: tools/cli/sagas/repair_commands.cpp
 import json
+import os
+import pty
+import subprocess
 import unittest
 
-from bv_node import Node, eventually
+from bv_node import Node, binary, eventually
 from checked import Checked, bearer
 from mock_service import Request, Response
 from workflow_case import workflow_case
@@ -125,6 +128,18 @@ class repairs_test(repairs_case):
             self.rests(run, "compensated")
         self.assertEqual(self.bv(*skip, "--code", "http_404", "--yes").stdout, "0 matched, 0 repaired, 0 changed meanwhile, 0 failed\n")
         self.assertEqual(self.requests().count("POST /voids/c1"), 105)
+
+    def test_a_terminal_is_asked_for_confirmation(self) -> None:
+        run = self.parked_order("a")
+        for answer, code, status in [(b"n\n", 1, "parked"), (b"y\n", 0, "discarded")]:
+            keyboard, terminal = pty.openpty()
+            self.addCleanup(os.close, keyboard)
+            self.addCleanup(os.close, terminal)
+            os.write(keyboard, answer)
+            done = subprocess.run([binary(), "deadletters", "discard", "--all", "--reason", "obsolete"], env=self.node.environment(),
+                                  stdin=terminal, capture_output=True, text=True, timeout=120)
+            self.assertIn("discard 1 run? [y/N]", done.stderr)
+            self.assertEqual((done.returncode, self.state(run)["status"]), (code, status))
 
 
 class audit_test(repairs_case):

@@ -1,10 +1,10 @@
-"""The simulator and the explorer run races, restarts, late compensations and repairs, and replay recordings of them."""
+"""Races, restarts, late compensations and repairs in the simulator, the explorer, timelines and recordings."""
 # covers: sim/plan/scenario/saga_format.hpp
 import re
 import subprocess
 import unittest
 
-from bv_node import binary
+from bv_node import binary, eventually
 from mock_service import Response
 from workflow_case import workflow_case
 
@@ -107,6 +107,21 @@ class simulated_test(workflow_case):
         self.write_project(CODE)
         (self.folder / "workload.toml").write_text(SERVICES)
         self.sim("explore", "--workload", "workload.toml", "--runs", "30", "--seed", "1", "--jobs", "1")
+
+    def test_a_node_shows_a_race_a_restarted_child_and_an_unread_signal(self) -> None:
+        self.mock.respond = lambda request: Response(200, b'{"id": "c1"}')
+        self.deploy(CODE)
+        run = self.start("order", "1", failures=1)
+        self.bv("sagas", "signal", run, "unexpected")
+        self.rests(run, "completed")
+        entries = {(entry["kind"], entry.get("name")): entry for entry in self.timeline(run)}
+        self.assertEqual(entries["statusPublished", None]["data"], {"stage": "charging"})
+        self.assertEqual(entries["stepCompleted", "call 1 won"]["attempt"]["calls"][1]["target"], "saga/timer-order-1.race")
+        self.assertEqual(entries["childRestarted", None]["fault"]["code"], "not_yet")
+        self.assertEqual([(entry["kind"], entry["iteration"]) for entry in self.timeline("attempt-order-1")],
+                         [("started", 0), ("stepCompleted", 0), ("compensationStarted", 0), ("stepCompensated", 0), ("compensated", 0),
+                          ("restarted", 1), ("stepCompleted", 1), ("returned", 1), ("completed", 1)])
+        eventually("it is counted", lambda: b"\nbv_saga_unread_signals_total 1\n" in self.node.request("GET", "/metrics").body)
 
     def test_recordings_replay_repairs_restarts_and_the_payload_limit(self) -> None:
         self.mock.respond = lambda request: Response(404 if request.path == "/missing" else 200, b"x" * 70_000 if request.path == "/large" else b"{}")

@@ -316,7 +316,7 @@ void add_repl_command(CLI::App& app, invocation& call) {
   repl->add_option("--http", asked->node.http_port, "Serve the embedded node's HTTP API on this port of 127.0.0.1")
       ->needs("--embedded");
   repl->add_option("--config", asked->node.config_file,
-                   "Give the embedded node the [services] and [node] apps of this config file")
+                   "Give the embedded node the [services], [sagas] and [node] apps of this config file")
       ->needs("--embedded");
   repl->add_option("--sim", asked->scenario,
                    "Run in the simulator with this scenario (a file or a shipped name); time advances while the script "

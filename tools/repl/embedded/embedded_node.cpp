@@ -43,12 +43,14 @@ result<void> put_in_sample_data(tools::running_node& node, const std::vector<dom
   return {};
 }
 
-/// Copies `[services]` and the tables that it depends on.
+/// Copies `[services]`, `[sagas]` and the settings that they depend on.
 result<void> take_services(const embedded_options& options, tools::node_config& config) {
   if (options.config_file.empty()) return {};
   const auto file = tools::load_config(options.config_file, tools::own_environment(), options.of);
   if (!file) return failure(file.error().front());
   config.of<services::settings>() = file->of<services::settings>();
+  config.of<sagas::saga_settings>() = file->of<sagas::saga_settings>();
+  config.runtime.command_size_bytes_max = file->runtime.command_size_bytes_max;
   config.of<http_client::outbound_settings>() = file->of<http_client::outbound_settings>();
   config.of<access::vault_settings>() = file->of<access::vault_settings>();
   config.of<access::settings>().authority = file->of<access::settings>().authority;

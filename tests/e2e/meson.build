@@ -20,7 +20,6 @@ extra_suites = {'description_test': ['answers'], 'released_test': ['answers'], '
   'backup_cut_rounds': ['rounds'], 'manual_test': ['answers'], 'rest_guide_test': ['answers'], 'released_backups_test': ['answers'],
   'chaos_test': ['rounds', 'long-rounds'],
   'chaos_policy_test': ['rounds', 'long-rounds'],
-  'runs_test': 300,
   's3_backup_test': ['rounds'], 'region_test': ['rounds'],
   'region_follower_test': ['rounds', 'long-rounds'], 'region_operations_test': ['rounds', 'long-rounds'],
   'region_privacy_test': ['rounds', 'long-rounds'],
@@ -83,6 +82,7 @@ foreach name, seconds : {
   'rest_guide_test': 120,
   'retention_test': 180,
   'rules_test': 300,
+  'runs_test': 300,
   's3_backup_test': 600,
   'saga_faults_test': 300,
   'services_test': 300,
@@ -105,6 +105,7 @@ foreach name, seconds : {
 endforeach
 subdir('mqtt')
 subdir('mistakes')
+subdir('patterns')
 subdir('repairs')
 # What it walks, the node itself tells.
 contract_elements = executable('contract_elements', 'contract_elements.cpp', include_directories: root_inc, dependencies: [client_dep, typed_dep, boost_dep])

@@ -1,6 +1,6 @@
 """Workflows in TypeScript: code steps, stable values, races, supervision and responses."""
 # covers: sagas/engine/supervisor/supervisor_code.cpp
-# mypy: allow-untyped-calls
+# mypy: allow-untyped-calls, allow-untyped-decorators
 import json
 import shutil
 import subprocess

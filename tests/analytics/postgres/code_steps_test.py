@@ -5,6 +5,7 @@ import os
 import random
 import subprocess
 import unittest
+from operator import itemgetter
 from pathlib import Path
 
 from bv_node import Node, eventually, hosting, temporary_folder
@@ -48,7 +49,8 @@ class code_steps_test(unittest.TestCase):
             self.assertTrue(answer.ok, answer.body)
 
     def kill_and_restart(self, victims: str) -> None:
-        processes: list[Node | Handler] = [process for name, process in (("handler", self.handler), ("node", self.node)) if name in victims]
+        by_name: dict[str, Node | Handler] = {"handler": self.handler, "node": self.node}
+        processes = [by_name[name] for name in victims.split(" and ")]
         for process in processes:
             process.kill()
         for process in processes:
@@ -65,7 +67,7 @@ class code_steps_test(unittest.TestCase):
             self.assertEqual(state["status"], "completed", state)
             output = json.loads(state["output"])
             expected += [{"id": row, "run": run, "part": part, "reference": output["reference"]} for row, part in zip(output["ids"], PARTS)]
-        self.assertEqual(self.database.rows("SELECT id, run, part, reference FROM entries ORDER BY id"), sorted(expected, key=lambda row: row["id"]))
+        self.assertEqual(self.database.rows("SELECT id, run, part, reference FROM entries ORDER BY id"), sorted(expected, key=itemgetter("id")))
         print(f"{len(self.runs)} runs, {self.count('entries')} rows, {self.count('executions')} executions")
 
     def test_kills_between_a_commit_and_its_recorded_result(self) -> None:

@@ -74,7 +74,8 @@ class lua_modules_test(unittest.TestCase):
     def start_node(self) -> Node:
         node = Node(self.folder, hosting(), config=self.folder / "node.toml")
         self.addCleanup(node.close)
-        return node.start()
+        node.start()
+        return node
 
     def play(self, node: Node, note: str, times: int = 0) -> Any:
         return node.request("POST", "/api/actors/game/g1/play", {"note": note, "times": times})

@@ -11,7 +11,7 @@ import uuid
 from pathlib import Path
 from typing import Any
 
-from bv_node import Answer, Node, eventually, hosting, long_only, temporary_folder
+from bv_node import Answer, Node, binary, eventually, hosting, long_only, temporary_folder
 from remote_handlers import Handler, Json, compile_project
 
 PROJECT = Path(__file__).parent / "remote_workflows"
@@ -219,6 +219,27 @@ class features_test(with_node):
             self.post(f"/api/sagas/trial-{name}/signals/go")
         self.assertEqual((self.output("patches.old"), self.effects("patches.old")), ([False, False, True], []))
         self.assertEqual((self.output("patches.new"), self.effects("patches.new")), ([True, True, True], ["fee"]))
+
+    def test_a_check_replays_the_runs_on_a_new_handler_and_runs_no_code_step(self) -> None:
+        self.start("patches", "renamed")
+        self.state("patches", awaitedSignals=["go"])
+        self.effects("renamed", 1)
+        edited = Handler(self.command("EDITED=1"))
+        self.addCleanup(edited.kill)
+        (self.folder / "new.toml").write_text((self.folder / "node.toml").read_text().replace(self.handler.address, edited.address))
+
+        def check() -> subprocess.CompletedProcess[str]:
+            return subprocess.run([binary(), "sagas", "check", "--config", "new.toml", "--json"], cwd=self.folder,
+                                  env=self.node.environment(), capture_output=True, text=True, timeout=120)
+        found, totals = map(json.loads, check().stdout.splitlines())
+        self.assertEqual((found["id"], found["code"], totals["checked"]), ("trial-renamed", "saga_diverged", 2))
+        self.assertRegex(found["message"], "old name' at handler.ts:.*new name' at handler.ts:")
+        self.assertEqual(self.effects("renamed"), ["began"])
+        edited.kill()
+        unchecked = check()
+        self.assertEqual((unchecked.returncode, unchecked.stdout), (1, ""))
+        self.assertIn("the handler with the new code must run", unchecked.stderr)
+        self.release("renamed")
 
 
 class restarts_test(with_node):

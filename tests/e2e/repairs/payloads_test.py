@@ -135,7 +135,9 @@ class cluster_test(workflow_case):
         [leader] = cluster.leaders("a")
         self.node = next(node for name, node in cluster.nodes.items() if name != leader)
 
-        run = self.start("relay", "1", document=document)
+        run, start = "relay-1", {"definition": "relay", "input": json.dumps({"document": document})}
+        eventually("the new cluster accepts workflows",
+                   lambda: self.node.request("POST", f"/api/bv/sagas/{run}/start", start, headers=self.operator).ok, interval_s=0.5)
         eventually("the response is stored", lambda: self.state(run).get("awaitedSignals"), interval_s=0.5)
         for node in cluster.nodes.values():
             node.kill()

@@ -135,9 +135,10 @@ result<void> dev_server::start_node(const code_version& version, const std::stri
   const auto output = node_->take_output();
   for (const char* code : {"schema_incompatible", "contract_changed"})
     if (output.find(code) != output.npos)
-      return failure(error_kind::conflict, "stored_data_conflict",
-                     "the change does not fit the stored data: correct it, or stop `bv dev` and delete " +
-                         version.project.scope.data_dir.string() + " to start without data");
+      return failure(
+          error_kind::conflict, "stored_data_conflict",
+          "the change does not fit the stored data: correct it, or stop `bv dev` and delete the directory `" +
+              version.project.scope.data_dir.string() + "` to start again with no data");
   return started;
 }
 

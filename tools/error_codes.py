@@ -6,6 +6,7 @@ from pathlib import Path
 
 SOURCE_DIRECTORIES = ["actors", "base", "include", "protocols", "runtime", "sagas", "sim", "storage", "tools"]
 SKIPPED_DIRECTORIES = {"tests", "testing", "template", "node_modules"}
+PROJECT_TEMPLATES = ("tools/cli/new/lua/", "tools/cli/new/typescript/")  # their codes belong to the user
 SUFFIXES = {".cpp", ".hpp", ".capnp", ".lua", ".ts"}
 
 CODE = r'\\?"([a-z][a-z0-9_]*[a-z0-9]|[A-Z]+_[A-Z_]+)\\?"'  # the quotes are escaped in code generators
@@ -36,7 +37,7 @@ def find_codes(root: Path) -> Iterator[tuple[str, Path, int]]:
     """Yields the code, file and line of every place that creates or declares an error."""
     for path in sorted(path for directory in SOURCE_DIRECTORIES for path in (root / directory).rglob("*.*")):
         name = path.relative_to(root)
-        if path.suffix not in SUFFIXES or SKIPPED_DIRECTORIES.intersection(name.parts):
+        if path.suffix not in SUFFIXES or SKIPPED_DIRECTORIES.intersection(name.parts) or str(name).startswith(PROJECT_TEMPLATES):
             continue
         if path.suffix == ".ts" and "web" in name.parts:  # the pages are clients
             continue

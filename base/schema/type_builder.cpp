@@ -105,7 +105,7 @@ bool must_be_given(const field& of) {
       for (const auto& inner : of.structure->fields())
         if (inner.required) return true;
       return false;
-    default: return is_integer(of.of) && !of.instant && default_breaks_range(of);
+    default: return is_integer(of.of) && default_breaks_range(of);
   }
 }
 

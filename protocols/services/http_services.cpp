@@ -9,8 +9,11 @@
 #include <shared_mutex>
 #include <utility>
 
+#include "base/schema/json/json.hpp"
+#include "base/schema/json/json_tape.hpp"
 #include "base/text/base64.hpp"
 #include "protocols/access/config/secrets.hpp"
+#include "protocols/access/keys/keyring.hpp"
 #include "protocols/edge/worker_pool.hpp"
 #include "protocols/http_client/dispatcher.hpp"
 #include "protocols/http_client/guard.hpp"
@@ -45,6 +48,25 @@ void redact(std::string& text, const credentials& sent) {
 }
 
 /// Of two headers with one name, the credentials come before the saga's, and the saga's before the config's.
+bool has_ciphertext(std::string_view text) {
+  return text.find(access::sealed_prefix) != text.npos || text.find("sealed%3A") != text.npos;
+}
+
+/// Decrypts the strings of valid JSON that are ciphertext as a whole. Those of an erased user become empty.
+std::string with_plain_texts(std::string_view json, edge::personal_keys& keys) {
+  std::string plain;
+  for (auto start = json.find('"'); start != json.npos; start = json.find('"')) {
+    auto end = start + 1;
+    while (json[end] != '"') end += json[end] == '\\' ? 2 : 1;
+    const auto text = json.substr(start + 1, end - start - 1);
+    const bool is_ciphertext = text.starts_with(access::sealed_prefix);
+    plain.append(json.substr(0, is_ciphertext ? start : end + 1));
+    if (is_ciphertext) schema::append_json_string(plain, keys.open(text));
+    json.remove_prefix(end + 1);
+  }
+  return plain.append(json);
+}
+
 http_client::request wire_request(const service_settings& service, const std::string& base_path,
                                   const sagas::service_request& call, const sagas::http_request& request,
                                   const credentials& sent) {
@@ -127,6 +149,7 @@ struct http_services::transport {
   const runtime::note_handler notes;
   const std::size_t response_size_bytes_max;  ///< of the body
   sagas::guarded<std::map<std::string, timestamp>> next_warning;
+  sagas::guarded<std::optional<std::shared_ptr<edge::personal_keys>>> personal_keys;
   access::secrets secrets;
   std::shared_mutex closing;
   bool closed = false;
@@ -145,9 +168,13 @@ class http_services::adapter final : public sagas::external_service {
     if (!decode(call.body, request))
       return reply(failure(error_kind::invalid, "http_request_invalid", "'" + name_ + "' is an HTTP service"));
     if (const auto valid = sagas::check_request(request); !valid) return reply(failure(valid.error()));
-    if (service_.token.empty() && service_.password.empty()) return send(call, request, {}, reply);
-    const bool queued = transport_->workers.run([this, call, request, reply] {
-      const auto sent = transport_->credentials_for(service_);
+    const bool has_credentials = !service_.token.empty() || !service_.password.empty();
+    const bool is_personal = has_ciphertext(request.body) || has_ciphertext(request.path);
+    if (!has_credentials && !is_personal) return send(call, request, {}, reply);
+    const bool queued = transport_->workers.run([this, call, request, reply, has_credentials, is_personal]() mutable {
+      if (is_personal && !decrypt_personal_fields(request))
+        return reply(failure(error_kind::overloaded, "service_busy", "the keys of personal fields are not loaded yet"));
+      const auto sent = has_credentials ? transport_->credentials_for(service_) : credentials{};
       if (sent) return send(call, request, *sent, reply);
       transport_->warn(name_, sent.error());
       reply(failure(sent.error()));
@@ -157,6 +184,22 @@ class http_services::adapter final : public sagas::external_service {
   }
 
  private:
+  /// False if the keys are not available yet. May block.
+  bool decrypt_personal_fields(sagas::http_request& request) {
+    if (service_.personal_fields) {
+      const auto keys = transport_->personal_keys.with([](const auto& current) { return current; });
+      if (!keys) return false;
+      if (*keys && schema::json_tape::parse(request.body)) request.body = with_plain_texts(request.body, **keys);
+    }
+    if (has_ciphertext(request.body) || has_ciphertext(request.path))
+      transport_->warn(name_, {error_kind::invalid, "personal_field_encrypted",
+                               "a request to '" + name_ +
+                                   "' has an encrypted personal field; to send its text, make it a "
+                                   "whole string of a JSON body, and set `personal_fields = true` in [services." +
+                                   name_ + "]"});
+    return true;
+  }
+
   void send(const sagas::service_request& call, const sagas::http_request& request, const credentials& sent,
             const sagas::service_handler& reply) {
     std::shared_lock lock(transport_->closing);
@@ -206,6 +249,10 @@ class http_services::adapter final : public sagas::external_service {
   const http_client::url base_;
   const std::shared_ptr<transport> transport_;
 };
+
+void http_services::use_personal_keys(std::shared_ptr<edge::personal_keys> keys) {
+  if (transport_) transport_->personal_keys.with([&](auto& current) { current = std::move(keys); });
+}
 
 http_services::http_services(const config::values& config, const runtime::clock& time, sagas::timer& later,
                              const runtime::note_handler& notes) {

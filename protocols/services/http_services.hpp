@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "base/config/values.hpp"
+#include "protocols/edge/personal/personal_keys.hpp"
 #include "runtime/note.hpp"
 #include "sagas/engine/resilience/downstream.hpp"
 
@@ -20,6 +21,9 @@ class http_services {
 
   /// Each behind its rate limit, circuit breaker and bulkhead.
   [[nodiscard]] const std::vector<std::shared_ptr<sagas::downstream>>& all() const { return downstreams_; }
+
+  /// Until this is called, requests with personal fields wait. `keys` is null if the node encrypts none. Threads: any.
+  void use_personal_keys(std::shared_ptr<edge::personal_keys> keys);
 
  private:
   struct transport;

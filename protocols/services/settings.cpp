@@ -87,6 +87,7 @@ result<config::table> service_table(const std::string& name) {
           .key("password", secret, field(&service_settings::password))
           .key("headers", config::list("a list of \"Name: value\"", parse_headers), field(&service_settings::headers))
           .key("idempotency_header", header_name, field(&service_settings::idempotency_header))
+          .key("personal_fields", config::boolean(), field(&service_settings::personal_fields))
           .key("timeout_ms", config::span<std::chrono::milliseconds>(10, 600'000), field(&service_settings::timeout))
           .key("requests_per_second", config::integer(0, 1'000'000, "0 (no limit) to 1000000"),
                field(&service_settings::requests_per_second))

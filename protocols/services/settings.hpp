@@ -22,6 +22,7 @@ struct service_settings : sagas::http_service_limits {
   std::string username;
   std::vector<sagas::http_header> headers;
   std::string idempotency_header = "Idempotency-Key";  ///< empty: none is sent
+  bool personal_fields = false;                        ///< they are decrypted in JSON bodies
 };
 
 /// The table `[services]`.

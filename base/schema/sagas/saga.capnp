@@ -107,7 +107,7 @@ struct Follower {
   branch @2 :UInt16;
   told @3 :Bool;
   iteration @4 :UInt64;
-  restarts @5 :UInt16 $Bv.doc("How often that step has restarted this run.");
+  restarts @5 :UInt16 $Bv.doc("Twice the number of restarts by that step, plus 1 if it has another left.");
 }
 
 # How a saga ended that a step of this one waits for.

@@ -6,6 +6,7 @@
 
 #include "base/mutation.hpp"
 #include "sagas/engine/decisions/decisions.hpp"
+#include "sagas/engine/decisions/restart_count.hpp"
 #include "sagas/engine/step_run.hpp"
 #include "sagas/engine/workflow/plan.hpp"
 
@@ -61,7 +62,8 @@ decision on(const definitions&, run::state& now, const run::member_ends& cmd, co
   if (!awaited || member.iteration != now.iteration) return nothing();
   const std::uint16_t restarts =
       member.step < now.steps.size() ? restarts_of(now.steps[member.step], member.branch) : 0;
-  if (member.restarts < restarts) return nothing();  // a repeated report of a failure that has been handled
+  // A repeated report of a failure that has been handled.
+  if (restart_count::from_stored(member.restarts).done < restarts) return nothing();
   for (const auto& known : now.members)
     if (known.step == member.step && known.branch == member.branch) return nothing();
   unfolding out(now);
@@ -70,6 +72,22 @@ decision on(const definitions&, run::state& now, const run::member_ends& cmd, co
   else
     out.happened(run::member_ended{member, ctx.now});
   return out.take();
+}
+
+error ended_error(const run::state& now, timestamp at) {
+  constexpr int retry_after_ms = 200;
+  const auto will_restart = [](const run::follower& parent) {
+    return restart_count::from_stored(parent.restarts).has_more;
+  };
+  // The parent may have stopped waiting for the run, so the sender is not put off for ever.
+  if (now.status != run::status::compensated || at >= now.ended_at + full_queue_patience ||
+      std::ranges::none_of(now.followers, will_restart))
+    return run::rejected("saga_over", "the saga has ended").value();
+  return {error_kind::overloaded,
+          "saga_restarting",
+          "the run has failed, and its parent is about to restart it",
+          {},
+          retry_after_ms};
 }
 
 void restart_failed_children(const run::state& now, unfolding& out, timestamp at) {

@@ -68,7 +68,7 @@ void break_step(const step& step, std::size_t reach, const run::state& now, unfo
   }
   // The node has not made the call, so this was no attempt.
   const auto& code = broken.fault.code;
-  const bool node_busy = !broken.final && (code == "saga_too_many_signals" ||
+  const bool node_busy = !broken.final && (code == "saga_too_many_signals" || code == "saga_restarting" ||
                                            (now.is_workflow && (code == "service_busy" || code == "overloaded")));
   if (node_busy || waits_for_target(broken)) {
     const auto least = node_busy ? overload_pause_min : outage_pause(now, when);
@@ -175,7 +175,7 @@ decision on(const definitions& known, run::state& now, const run::cancel& wish, 
     case run::status::compensating: return nothing();
     case run::status::parked: return rejected("saga_parked", "the saga is parked: redrive, compensate or discard it");
     case run::status::running: break;
-    default: return rejected("saga_over", "the saga has ended");
+    default: return failure(ended_error(now, about.now));
   }
   if (now.point_of_no_return_passed)
     return rejected("saga_past_point_of_no_return",

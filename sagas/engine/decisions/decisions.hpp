@@ -74,6 +74,8 @@ decision on(const definitions& known, run::state& now, const run::join& cmd, con
 decision on(const definitions& known, run::state& now, const run::member_ends& cmd, const runtime::context& ctx);
 decision on(const definitions& known, run::state& now, const run::followers_told& cmd, const runtime::context& ctx);
 decision on(const definitions& known, run::state& now, const run::children_cancelled& cmd, const runtime::context& ctx);
+/// For a signal or a cancellation of an ended run: `saga_over`, or the overload `saga_restarting`.
+error ended_error(const run::state& now, timestamp at);
 /// For a redrive: restarts the children of the current step whose failure has parked the run.
 void restart_failed_children(const run::state& now, unfolding& out, timestamp at);
 

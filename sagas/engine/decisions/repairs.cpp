@@ -51,6 +51,8 @@ result<std::vector<branch>> suppliable_calls(const definitions& known, const run
   }
   if (now.current >= now.steps.size())
     return unfit_repair("the function has failed, not a call: correct it and redrive");
+  if (const auto& fault = now.steps[now.current].fault; fault && fault->code == "saga_diverged")
+    return unfit_repair("the function no longer requests this step: restore it for this run's version, and redrive");
   std::vector<branch> calls;
   if (now.is_workflow) {
     for (const auto& stored : now.history[now.current].plan.calls)
@@ -84,6 +86,8 @@ result<branch> chosen_call(std::vector<branch> calls, const run::step& step, std
 result<run::outcome> supplied_as_outcome(const call& asked, const std::string& json) {
   if (const auto parsed = schema::json_tape::parse(json.empty() ? "null" : json); !parsed)
     return unfit_repair("the result must be JSON: " + parsed.error().message);
+  if (json.empty() && (asked.to == call::target::http || asked.to == call::target::code))
+    return unfit_repair("the function may read this call's result, so supply one as JSON, such as {} or null");
   constexpr std::uint16_t status_ok = 200;
   switch (asked.to) {
     case call::target::http:

@@ -127,7 +127,7 @@ result<void> check_payload(const definitions& known, const std::string& payload,
 
 result<void> check_signal(const definitions& known, const run::state& now, const run::signal& signal,
                           std::size_t pending_max) {
-  if (is_over(now.status)) return run::rejected("saga_over", "the saga has ended");
+  if (is_over(now.status)) return failure(ended_error(now, signal.at));
   const bool ends_wait = now.status == run::status::running && lists(now.awaited_signals, signal.name) &&
                          (now.waits_until == timestamp{} || signal.at <= now.waits_until);
   if (ends_wait) return {};

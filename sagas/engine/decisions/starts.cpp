@@ -9,6 +9,7 @@
 #include "base/sha256.hpp"
 #include "runtime/upgrading.hpp"
 #include "sagas/engine/decisions/decisions.hpp"
+#include "sagas/engine/decisions/restart_count.hpp"
 #include "sagas/engine/workflow/plan.hpp"
 
 namespace bv::sagas::decisions {
@@ -111,7 +112,9 @@ result<checked_start> check_start(const definitions& known, const start_request&
   return checked_start{saga, *std::move(input), std::move(fact)};
 }
 
-bool is_restart(const start_request& request) { return request.start.follower && request.start.follower->restarts > 0; }
+bool is_restart(const start_request& request) {
+  return request.start.follower && restart_count::from_stored(request.start.follower->restarts).done > 0;
+}
 
 /// Whether the start makes an ended run run again.
 bool starts_anew(const definitions& known, const run::state& now, const start_request& request) {

@@ -7,6 +7,7 @@
 #include "base/mutation.hpp"
 #include "base/text/utf8.hpp"
 #include "sagas/engine/core.hpp"
+#include "sagas/engine/decisions/restart_count.hpp"
 #include "sagas/engine/reaction.hpp"
 #include "sagas/engine/supervisor/supervisor.hpp"
 
@@ -42,9 +43,10 @@ void supervisor::ask_saga(const branch& one) {
       return fail_later(one, {error_kind::conflict, "saga_awaits_itself", "a run cannot start or wait for itself"});
   }
   const auto restarts = restarts_of(working_.steps[working_.current], place_of(one));
-  const run::follower me{std::string(self_.id()), static_cast<std::uint16_t>(working_.current),
-                         place_of(one),           false,
-                         working_.iteration,      restarts};
+  const run::follower me{
+      std::string(self_.id()), static_cast<std::uint16_t>(working_.current),
+      place_of(one),           false,
+      working_.iteration,      restart_count{restarts, restarts < one.asked.child.restarts_max}.stored()};
   const bool starts = one.asked.to == call::target::saga;
   const bool waits = one.asked.child.waits;
   auto wish =

@@ -92,6 +92,15 @@ result<void> check_query_scope(const schema::query_contract& query, const runtim
                  "the results of " + query.name() + " require the scope " + scope);
 }
 
+call_renderer::call_renderer(const call_catalog& catalog, const runtime::asking& caller, std::string_view tenant,
+                             const definition* saga)
+    : catalog_(catalog),
+      caller_(caller),
+      tenant_(tenant),
+      hides_untyped_bodies_(saga && saga->input_type &&
+                            (saga->input_type().restrictions() & schema::restriction::secret) != 0 &&
+                            !caller.has_scope(schema::secret_fields_scope)) {}
+
 result<bytes> call_renderer::opened(const schema::struct_type& type, bytes_view message, bool decrypts) const {
   // Without an index of retractions, every field that can be retracted counts as retracted.
   const schema::redaction rules{
@@ -217,6 +226,12 @@ saga_timeline::bv_saga_call call_renderer::render(const call& request, const run
   if (shown.target.empty()) shown.target = request.name;
   if (outcome && outcome->fault) shown.fault = without_callback_secrets(*outcome->fault);
   if (const auto rendered = render_bodies(request, outcome, shown); !rendered) shown.omitted = rendered.error().message;
+  const bool is_untyped = request.to == call::target::http || request.to == call::target::code;
+  if (hides_untyped_bodies_ && is_untyped && (shown.request || shown.response)) {
+    shown.request = shown.response = std::nullopt;
+    shown.omitted =
+        "the run's input has a secret field, so bodies require the scope " + std::string(schema::secret_fields_scope);
+  }
   const auto exceeds_page = [](const auto& json) { return json && json->size() > page_size_bytes_max; };
   const bool is_too_large = exceeds_page(shown.request) || exceeds_page(shown.response);
   const bool request_fits = admit(shown.request);

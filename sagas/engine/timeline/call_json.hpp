@@ -33,9 +33,9 @@ class call_renderer {
   /// Of all requests and responses on a page. Later ones are omitted.
   static constexpr std::size_t page_size_bytes_max = std::size_t{1} << 20;
 
-  /// All arguments must outlive it.
-  call_renderer(const call_catalog& catalog, const runtime::asking& caller, std::string_view tenant)
-      : catalog_(catalog), caller_(caller), tenant_(tenant) {}
+  /// All arguments must outlive it. `saga` is the run's definition, and may be null.
+  call_renderer(const call_catalog& catalog, const runtime::asking& caller, std::string_view tenant,
+                const definition* saga = nullptr);
 
   /// `outcome` is null if the call has no stored result.
   saga_timeline::bv_saga_call render(const call& request, const run::outcome* outcome);
@@ -58,6 +58,7 @@ class call_renderer {
   const call_catalog& catalog_;
   const runtime::asking& caller_;
   const std::string_view tenant_;
+  const bool hides_untyped_bodies_;  ///< they may hold a copy of the input's secrets
   std::size_t size_bytes_ = 0;
 };
 

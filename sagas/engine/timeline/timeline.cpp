@@ -368,7 +368,7 @@ class timeline_query final : public runtime::query_handler {
                                 : timeline_cursor::parse(*query.cursor);
     if (!start || start->version > view.version)
       return failure(error_kind::invalid, "cursor_invalid", "the cursor was not returned by this list", "cursor");
-    call_renderer renderer(catalog_, caller, tenant);
+    call_renderer renderer(catalog_, caller, tenant, catalog_.sagas.find(state.definition, state.version));
     timeline_page builder({key, state, caller.now}, *start, log_, catalog_.sagas, renderer);
     bv_saga_timeline page{.definition = state.definition, .status = state.status};
     if (is_first) {

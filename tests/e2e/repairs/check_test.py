@@ -51,6 +51,13 @@ class check_test(workflow_case):
                          "unfinished runs: 1 replayed, 1 would break\n")
         self.assertEqual((self.requests(), self.bv("events", "--type", "saga", "--json").stdout), before)
 
+    def test_a_config_whose_files_would_come_from_the_working_directory_is_rejected(self) -> None:
+        (self.folder / "next").mkdir()
+        (self.folder / "next/node.toml").write_text((self.folder / "node.toml").read_text())
+        (self.folder / "next/node.lua").write_text(MOVED)
+        self.assertIn("not next/node.lua", self.bv("sagas", "check", "--config", "next/node.toml", code=2).stderr)
+        self.assertIn("not next/node.lua", self.bv("node", "--check", "--config", "next/node.toml").stderr)
+
     def test_both_remedies_and_a_change_of_a_later_step_pass(self) -> None:
         order = CODE.partition("\n\n")[0]
         versioned = CODE + order.replace("input = {", "version = 2, input = {").replace('{"charges"}', '{"v2", "charges"}')

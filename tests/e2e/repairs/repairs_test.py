@@ -98,6 +98,8 @@ class repairs_test(repairs_case):
         self.mock.requests.clear()
 
         self.assertIn("must be JSON", self.bv("deadletters", "supply", final, "--reason", "paid", "--result", "{", code=1).stderr)
+        self.assertIn("supply one", self.bv("deadletters", "supply", final, "--reason", "paid", code=1).stderr)
+        self.assertIn("no run of 'ordre'", self.bv("deadletters", "redrive", "--definition", "ordre", "--yes", code=1).stderr)
         self.bv("deadletters", "supply", final, "--reason", "paid", "--result", "-", text='{"transfer": 7}')
         self.assertEqual(json.loads(self.rests(final, "completed")["output"]), {"transfer": 7})
         [supplied] = [entry for entry in self.timeline(final) if entry["kind"] == "resultSupplied"]

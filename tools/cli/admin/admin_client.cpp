@@ -2,10 +2,13 @@
 
 #include <boost/json.hpp>
 #include <chrono>
+#include <cstdlib>
+#include <filesystem>
 #include <optional>
 
 #include "protocols/admin/socket.hpp"
 #include "protocols/http_client/client.hpp"
+#include "tools/cli/client/dev_marker.hpp"
 #include "tools/server/node/config/own_environment.hpp"
 
 namespace bv::tools {
@@ -58,6 +61,8 @@ struct listener {
 
 result<std::string> data_dir_of(const node_place& where) {
   if (!where.data_dir.empty()) return where.data_dir;
+  if (where.config_file.empty() && std::getenv("BV_NODE_DATA_DIR") == nullptr)
+    if (const auto socket = dev_marker::find_socket()) return std::filesystem::path(*socket).parent_path().string();
   const auto config = load_config(where.config_file, own_environment(), where.of);
   if (!config) return failure(config.error().front());
   return config->node.data_dir;

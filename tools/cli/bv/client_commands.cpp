@@ -8,6 +8,7 @@
 #include <memory>
 
 #include "base/schema/sagas/saga.hpp"
+#include "base/text/byte_order_mark.hpp"
 #include "protocols/command_line/above_zero.hpp"
 #include "tools/cli/analytics/export_command.hpp"
 #include "tools/cli/bv/one_shot.hpp"
@@ -23,7 +24,7 @@ namespace {
 
 /// `-` stands for what comes on standard input.
 std::string text_or_input(const std::string& text) {
-  return text == "-" ? std::string(std::istreambuf_iterator<char>(std::cin), {}) : text;
+  return text == "-" ? std::string(without_mark(std::string(std::istreambuf_iterator<char>(std::cin), {}))) : text;
 }
 
 void add_entities(CLI::App& app, invocation& call) {

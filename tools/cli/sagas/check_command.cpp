@@ -11,6 +11,7 @@
 #include "tools/cli/sagas/repair_commands.hpp"
 #include "tools/cli/sagas/replay_check.hpp"
 #include "tools/cli/sagas/unfinished_runs.hpp"
+#include "tools/server/lua/defined/lua_source.hpp"
 #include "tools/server/node/config/own_environment.hpp"
 #include "tools/server/node/data_folder/opening.hpp"
 
@@ -120,7 +121,9 @@ result<void> read_runs_to_check(const saga_check_options& options, node_config c
 
 int run_saga_check(const saga_check_options& options, const client_manner& how) {
   const auto config = load_config(options.config_file, own_environment(), options.where.of);
-  const auto loaded = config ? with_loaded_domains(options.where.of, *config, [](const runtime::note&) {}) : program{};
+  const auto load = [&] { return with_loaded_domains(options.where.of, *config, [](const runtime::note&) {}); };
+  const auto loaded =
+      config ? repl::check_lua_files_unambiguous(*config, options.config_file).and_then(load) : program{};
   if (!config || !loaded) {
     print_problem(to_text(config ? config_problems{loaded.error()} : config.error()));
     return exit_usage;

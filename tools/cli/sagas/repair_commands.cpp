@@ -121,6 +121,12 @@ class repair_progress {
 
 result<void> repair_filtered_runs(rpc::node_client& node, const repair_options& options, const client_manner& how) {
   BV_ASSIGN(const auto rows, matching_dead_letters(node, options.filter, how));
+  if (const auto& definition = options.filter.definition; rows.empty() && !definition.empty()) {
+    BV_ASSIGN(const auto runs, query_rows(node, "ListSagas", {{"definition", definition}}, 1, how));
+    if (runs.empty())
+      return failure(error_kind::not_found, "saga_definition_unknown",
+                     "there is no run of '" + definition + "' at all");
+  }
   preview_repair(rows, how);
   if (!rows.empty() && !options.dry_run && options.confirm)
     BV_TRY(
@@ -149,7 +155,8 @@ std::vector<fitting_repair> repairs_for(const sagas::run::state& state) {
   std::vector<fitting_repair> repairs{{"redrive", "try again, after you have fixed the cause or the code"}};
   const bool is_of_event = state.definition.starts_with("reaction.") || state.definition.starts_with("delivery.");
   if (compensates) repairs.push_back({"skip", "go on with the remaining compensations"});
-  if (at_step && !is_of_event && (!compensates || sagas::lacks_results(state)))
+  if (at_step && !is_of_event && parking_fault(state).code != "saga_diverged" &&
+      (!compensates || sagas::lacks_results(state)))
     repairs.push_back({"supply", "go on as if the call had succeeded with --result JSON"});
   if (!is_of_event && !compensates && !state.point_of_no_return_passed)
     repairs.push_back({"compensate", "compensate its steps"});

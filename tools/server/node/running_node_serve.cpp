@@ -112,6 +112,7 @@ result<void> running_node::parts::open_door() {
   };
   how.guarded.tracer = &node->tracing();
   BV_TRY(protocols->equip(behind, how));
+  http_services.use_personal_keys(how.guarded.with.keys);
   door.emplace(std::move(behind), std::move(how));
   BV_TRY(check_against_contracts(config));
   std::string forgotten;

@@ -1,3 +1,4 @@
+// covers: sagas/engine/decisions/restart_count.hpp
 // covers: sagas/engine/decisions/children.cpp sagas/engine/supervisor/supervisor_children.cpp
 #include <doctest/doctest.h>
 
@@ -124,6 +125,28 @@ TEST_CASE("supervision: a child that an operator has cancelled is not restarted"
   world.run_until_quiet();
   CHECK(world.status("parent-1") == run::status::compensated);
   CHECK(world.saga("child-1").restarts == 0);
+}
+
+TEST_CASE("supervision: a signal for a child between two restarts is retried, until no restart is left") {
+  const auto child = [](test_run& run) { return workflow_rejection{run.wait({"result"}).body, ""}; };
+  const auto parent = [](test_run& run) {
+    run.step({.calls = {supervised("child", {.restarts_max = 1})}, .retry = linear(20s, 1)});
+    return workflow_result{};
+  };
+  const auto sender = [](test_run& run) {
+    run.step({.calls = {to<run::contract>("child-1", run::receive{"result", "second"})}, .retry = no_retry()});
+    return workflow_result{};
+  };
+  saga_world world({workflow_of("parent", parent), workflow_of("child", child), workflow_of("sender", sender)});
+  start_workflow(world, "parent");
+  world.run_for(1s);
+  REQUIRE(world.tell("child-1", run::receive{"result", "first"}));
+  world.run_for(1s);
+  CHECK(code_of(world.tell("child-1", run::cancel{})) == "saga_restarting");
+  start_workflow(world, "sender");
+  world.run_for(1min);
+  CHECK(ending_of(world, "parent-1") == "compensated second");
+  CHECK(code_of(world.tell("child-1", run::receive{"result", "third"})) == "saga_over");
 }
 
 TEST_CASE("supervision: the restart of one child does not disturb its sibling") {

@@ -1,0 +1,68 @@
+"""Secret and personal fields on their way from a command through a workflow to a service, with logins."""
+import json
+import unittest
+from pathlib import Path
+
+from bv_node import eventually, hosting, temporary_folder
+from checked import Browser, Checked, bearer, code_of
+from mock_service import MockService
+
+CODE = """
+local fields = {phone = {"text", personal = true}, card = {"text", secret = true}, at = {"instant", nullable = false}}
+aggregate("visit", {
+  state = {customer = {"text", owner = true}},
+  commands = {book = fields},
+  events = {booked = {customer = "text", phone = fields.phone, card = fields.card}},
+  access = {grants = {customer = {"visit:write"}}},
+  decide = function(_, command, context) return {"booked", customer = context.principal, phone = command.phone, card = command.card} end,
+  evolve = function(state, event) state.customer = event.customer end,
+})
+saga("deposit", {
+  input = {phone = "text", card = fields.card},
+  starts = {["visit.booked"] = function(event, meta) return meta.id, {phone = event.phone, card = event.card} end},
+  run = function(run, input)
+    for _, service in ipairs{"trusted", "other"} do
+      run:call(http(service, "POST", {service}, {json = {note = 'a "b" c', phone = input.phone, card = input.card}}))
+    end
+  end,
+})
+"""
+PHONE = '+49 "30" 5550100'
+
+
+class restricted_inputs_test(unittest.TestCase):
+    def setUp(self) -> None:
+        folder = Path(self.enterContext(temporary_folder()))
+        self.mock = MockService()
+        self.addCleanup(self.mock.close)
+        (folder / "visit.lua").write_text(CODE)
+        self.node = Checked.at(folder, {**hosting(), "BV_LUA_FILES": folder / "visit.lua"})
+        self.addCleanup(self.node.close)
+        self.node.config = folder / "node.toml"
+        self.node.config.write_text(f'[services.trusted]\nurl = "{self.mock.url}"\npersonal_fields = true\n'
+                                    f'[services.other]\nurl = "{self.mock.url}"\n')
+        self.node.start()
+        self.ada = Browser(self.node).sign_up("ada@example.com")
+
+    def test_a_service_gets_the_texts_that_it_may_and_the_timeline_hides_the_secret(self) -> None:
+        booking = {"phone": PHONE, "card": "tok_4242"}
+        self.assertEqual(code_of(self.ada.request("POST", "/api/actors/visit/v1/book", booking)), "missing_field")
+        self.assertTrue(self.ada.request("POST", "/api/actors/visit/v1/book", {**booking, "at": "2030-01-01T10:00:00Z"}).ok)
+        eventually("both services are called", lambda: len(self.mock.requests) == 2)
+        trusted, other = (json.loads(request.body) for request in self.mock.requests)
+        self.assertEqual(trusted, {"note": 'a "b" c', **booking})
+        self.assertRegex(other["phone"], "^sealed:")
+        eventually("the mistake is logged", lambda: "personal_field_encrypted: a request to 'other'" in self.node.log)
+
+        def timeline(*scopes: str) -> bytes:
+            key = self.node.key(f"reader{len(scopes)}", *(word for scope in ("saga:read:any", *scopes) for word in ("--scope", scope)))
+            response = self.node.request("GET", "/api/bv/sagas/deposit-v1/timeline", headers=bearer(key))
+            self.assertTrue(response.ok, response.body)
+            return response.body
+
+        self.assertNotIn(b"tok_4242", timeline())
+        self.assertIn(b"tok_4242", timeline("bv_fields:secret"))
+
+
+if __name__ == "__main__":
+    unittest.main()

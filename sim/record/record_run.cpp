@@ -17,9 +17,13 @@
 namespace bv::sim {
 namespace {
 
+bool has_secret_input(const sagas::definition& saga) {
+  return saga.input_type && (saga.input_type().restrictions() & schema::restriction::secret) != 0;
+}
+
 /// A stored input with placeholders for its `$Bv.secret` fields. Empty if it has such fields and cannot be read.
 bytes without_secrets(const sagas::definition& saga, const bytes& input) {
-  if (!saga.input_type || (saga.input_type().restrictions() & schema::restriction::secret) == 0) return input;
+  if (!has_secret_input(saga)) return input;
   const auto& type = saga.input_type();
   const bool is_json = schema::is_plain_text(input);
   const auto message = is_json ? schema::to_message(type, input) : input;
@@ -242,6 +246,13 @@ result<recording> record_run(journal_source& source, const std::string& saga_id,
   for (const auto& saga : recorded.runs) run_writer(saga, recorded, out).write(env.known);
   BV_TRY(record_entities(source, recorded, out));
   record_services(recorded, out);
+  // A request may hold a copy of a secret, for which the replay has only a placeholder.
+  const auto has_secrets = [&](const recorded_run& saga) {
+    const auto* definition = env.known.find(saga.last.definition, saga.first_version);
+    return definition && has_secret_input(*definition);
+  };
+  if (std::ranges::any_of(recorded.runs, has_secrets))
+    for (auto& expected : replay.call_expectations) expected.body_contains.clear();
   BV_TRY(record_queries(recorded, env.may_read_query, out));
 
   const auto problems = check_scenario(replay);

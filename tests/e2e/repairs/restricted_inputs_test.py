@@ -54,14 +54,15 @@ class restricted_inputs_test(unittest.TestCase):
         self.assertRegex(other["phone"], "^sealed:")
         eventually("the mistake is logged", lambda: "personal_field_encrypted: a request to 'other'" in self.node.log)
 
-        def timeline(*scopes: str) -> bytes:
-            key = self.node.key(f"reader{len(scopes)}", *(word for scope in ("saga:read:any", *scopes) for word in ("--scope", scope)))
-            response = self.node.request("GET", "/api/bv/sagas/deposit-v1/timeline", headers=bearer(key))
+        def shown(view: str, *scopes: str) -> bytes:
+            key = self.node.key(f"{view}{len(scopes)}", *(word for scope in ("saga:read:any", *scopes) for word in ("--scope", scope)))
+            response = self.node.request("GET", f"/api/bv/sagas/deposit-v1/{view}", headers=bearer(key))
             self.assertTrue(response.ok, response.body)
             return response.body
 
-        self.assertNotIn(b"tok_4242", timeline())
-        self.assertIn(b"tok_4242", timeline("bv_fields:secret"))
+        self.assertNotIn(b"tok_4242", shown("timeline"))
+        self.assertNotIn(b"tok_4242", shown("scenario"))
+        self.assertIn(b"tok_4242", shown("timeline", "bv_fields:secret"))
 
 
 if __name__ == "__main__":

@@ -30,7 +30,7 @@ result<json::object> optional_table_in(const json::object& table, const std::str
 /// The first of `words` if the table has no such key.
 result<std::string> word_in(const json::object& table, const std::string& key,
                             std::initializer_list<std::string_view> words, const std::string& where) {
-  const auto word = table.contains(key) ? text_in(table, key) : std::string(*words.begin());
+  auto word = table.contains(key) ? text_in(table, key) : std::string(*words.begin());
   if (std::ranges::find(words, word) != words.end()) return word;
   std::string known;
   for (const auto one : words) known.append(known.empty() ? "\"" : ", \"").append(one).append("\"");
@@ -266,7 +266,8 @@ result<void> check_access_targets(const schema::aggregate_contract& aggregate, c
     const auto taken = route_patterns(*other);
     for (const auto& pattern : own)
       if (std::ranges::count(taken, pattern) > (name == aggregate.name() ? 1 : 0))
-        return bad_declaration("access", "the route " + pattern + " is already used by " + name);
+        return bad_declaration("access",
+                               std::string("the route ").append(pattern).append(" is already used by ").append(name));
   }
   return {};
 }

@@ -83,7 +83,7 @@ std::string with_new_names(std::string_view text, const new_names& names) {
   const char* copied = text.data();
   for (const auto variable : variables_in(text))
     if (const auto found = names.find(variable); found != names.end()) {
-      renamed.append(copied, variable.data()).append(found->second);
+      renamed.append(copied, &variable.front()).append(found->second);
       copied = variable.data() + variable.size();
     }
   return renamed.append(copied, text.data() + text.size());

@@ -47,7 +47,6 @@ void redact(std::string& text, const credentials& sent) {
   }
 }
 
-/// Of two headers with one name, the credentials come before the saga's, and the saga's before the config's.
 bool has_ciphertext(std::string_view text) {
   return text.find(access::sealed_prefix) != text.npos || text.find("sealed%3A") != text.npos;
 }
@@ -67,6 +66,7 @@ std::string with_plain_texts(std::string_view json, edge::personal_keys& keys) {
   return plain.append(json);
 }
 
+/// Of two headers with one name, the credentials come before the saga's, and the saga's before the config's.
 http_client::request wire_request(const service_settings& service, const std::string& base_path,
                                   const sagas::service_request& call, const sagas::http_request& request,
                                   const credentials& sent) {

@@ -202,7 +202,7 @@ class lua_test(project_test):
 
     def test_it_warns_of_a_waiting_run_that_the_change_breaks(self) -> None:
         self.start()
-        self.assertIn("bv_members", self.shell("bv admin read-models"))
+        self.assertIn("bookings", self.shell("bv admin read-models"))
         self.request("PUT", BOOKING, {"guests": 2})
         eventually("the run waits", lambda: "wait for confirm" in self.shell("echo 'show_saga(\"confirmation-b1\")' | bv repl - || true"))
         self.edit("src/confirmation.lua", "    local confirmed", '    run:call(state_of("booking", input.booking))\n    local confirmed')

@@ -285,7 +285,10 @@ decision on(const definitions& known, run::state& now, const run::start_from_use
   const bool permitted = saga && saga->users_can_start && saga->name == cmd.start.definition &&
                          !ctx.principal.empty() &&
                          (!cmd.start.signal || lists(saga->owner_signals, cmd.start.signal->name));
-  if (!permitted) return failure(error_kind::forbidden, "forbidden", "only operators can start this saga in this way");
+  if (!permitted)
+    return failure(error_kind::forbidden, "forbidden",
+                   "this startRun is for operators; a user can start only a saga that declares users_can_start, and "
+                   "add only one of its owner_signals");
   const bool is_owner = now.owner && (*now.owner == ctx.principal || lists(cmd.guests, *now.owner));
   if (now.status != run::status::unstarted && !is_owner)
     return run::rejected("saga_exists", "another saga already has this id");

@@ -159,7 +159,7 @@ class audit_test(repairs_case):
                                            ("discard", discarded, "discarded", "why discard"), ("supply", supplied, "repaired", "supply: why supply"),
                                            ("compensate", compensated, "repaired", "compensate: why compensate")]:
             eventually(f"{run} is parked", lambda: self.state(run)["status"] == "parked")
-            self.bv("deadletters", repair, run, "--reason", f"why {repair}", "--token", key)
+            self.bv("deadletters", repair, run, "--reason", f"why {repair}", "--token", key, *(["--result={}"] if repair == "supply" else []))
             entry = self.node.audited(action=f"sagas.saga.{event}.v1", about=f"saga/{run}", detail=detail)
             self.assertIn("olga", entry["who"])
         self.bv("audit", "verify")

@@ -55,7 +55,7 @@ class restricted_inputs_test(unittest.TestCase):
         eventually("the mistake is logged", lambda: "personal_field_encrypted: a request to 'other'" in self.node.log)
 
         def shown(view: str, *scopes: str) -> bytes:
-            key = self.node.key(f"{view}{len(scopes)}", *(word for scope in ("saga:read:any", *scopes) for word in ("--scope", scope)))
+            key = self.node.key(f"{view}{len(scopes)}", "--role=admin", *(f"--scope={scope}" for scope in ("saga:read:any", *scopes)))
             response = self.node.request("GET", f"/api/bv/sagas/deposit-v1/{view}", headers=bearer(key))
             self.assertTrue(response.ok, response.body)
             return response.body

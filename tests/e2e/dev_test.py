@@ -226,6 +226,14 @@ class lua_test(project_test):
         self.assertIn("this is a C++ project", self.shell("bv new cards && cd cards && bv dev", self.directory, code=2))
         self.assertIn("excludes", self.shell("bv new both --lua --typescript", self.directory, code=2))
 
+    def test_a_client_outside_the_project_names_the_address_that_it_tried(self) -> None:
+        with socket.socket() as unused:
+            unused.bind(("127.0.0.1", 0))
+            address = f"127.0.0.1:{unused.getsockname()[1]}"
+            for command in ("bv get booking/b1", "echo | bv repl -"):
+                output = self.shell(f"export BV_RPC_LISTEN={address}; {command}", self.directory, code=1)
+                self.assertIn(f"no node is at the default address {address}: start one, change to the directory of `bv dev`", output)
+
 
 def is_closed(outcome: Any) -> bool:
     return isinstance(outcome, type) and issubclass(outcome, (ConnectionResetError, BrokenPipeError))
@@ -244,6 +252,8 @@ class typescript_test(project_test):
         self.assertRegex(self.shell("npm test"), r"pass 4\n.*fail 0")
 
     def test_it_rebuilds_keeps_the_data_and_survives_errors(self) -> None:
+        package = self.project / "package.json"
+        package.write_text(package.read_text(), encoding="utf-8-sig")
         self.assertIn("run `npm install`", self.start("not running"))
         self.install_packages()
         self.expect("started")

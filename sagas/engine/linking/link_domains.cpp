@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/schema/restricted/personal.hpp"
 #include "sagas/engine/workflow/workflow.hpp"
 
 namespace bv::sagas {
@@ -96,6 +97,15 @@ void warn_of_missed_events(const std::vector<domain>& all, const schema::aggrega
   }
 }
 
+/// Only the personal fields of commands are encrypted. A run gets their ciphertext from an event.
+result<void> check_user_input(const definition& saga) {
+  if (!saga.users_can_start || !saga.input_type || !schema::has_personal(saga.input_type())) return {};
+  return failure(error_kind::invalid, "personal_input_not_encrypted",
+                 "users can start the saga '" + saga.name +
+                     "', so its input cannot have personal fields: they would be stored unencrypted and could not be "
+                     "erased. Send them in a command to an entity, and start the saga from its event");
+}
+
 }  // namespace
 
 result<std::optional<found_event>> link_event(const contract_directory& contracts, std::string_view name,
@@ -116,6 +126,7 @@ result<std::vector<domain>> link_domains(std::vector<domain> all, const runtime:
     BV_TRY(link_reactions(hosted.reactions, contracts, notes));
     for (auto& model : hosted.views) BV_TRY(link_part(model.rules, contracts, notes));
     for (auto& saga : hosted.definitions) {
+      BV_TRY(check_user_input(saga));
       BV_TRY(link_part(saga.function, contracts, notes));
       for (auto& listed : saga.steps)
         for (auto& action : listed.acts) {

@@ -58,6 +58,20 @@ class check_test(workflow_case):
         self.assertIn("not next/node.lua", self.bv("sagas", "check", "--config", "next/node.toml", code=2).stderr)
         self.assertIn("not next/node.lua", self.bv("node", "--check", "--config", "next/node.toml").stderr)
 
+    def test_a_manifest_that_would_come_from_the_working_directory_is_rejected(self) -> None:
+        (self.folder / "next").mkdir()
+        (self.folder / "next/node.toml").write_text('[remote]\nmanifests = ["manifest.json unix:handler.sock"]\n')
+        for folder in (self.folder, self.folder / "next"):
+            (folder / "manifest.json").write_text("{}")
+        self.assertIn("not next/manifest.json", self.bv("sagas", "check", "--config", "next/node.toml", code=2).stderr)
+
+    def test_the_default_config_is_that_of_the_project_and_an_unknown_definition_fails(self) -> None:
+        self.assertEqual(self.lines("sagas", "check"), [{"checked": 1, "wouldBreak": 0, "alreadyParked": 0}])
+        self.assertEqual(self.lines("sagas", "check", "--definition", "refund")[0]["checked"], 0)
+        self.assertIn("saga_definition_unknown", self.bv("sagas", "check", "--definition", "ordr", code=1).stderr)
+        removed = self.check(CODE.partition("\n\n")[2], "--definition", "order")
+        self.assertEqual((removed[0]["id"], removed[-1]["wouldBreak"]), ("order-1", 1))
+
     def test_both_remedies_and_a_change_of_a_later_step_pass(self) -> None:
         order = CODE.partition("\n\n")[0]
         versioned = CODE + order.replace("input = {", "version = 2, input = {").replace('{"charges"}', '{"v2", "charges"}')

@@ -1,9 +1,11 @@
 """Secret and personal fields on their way from a command through a workflow to a service, with logins."""
+# covers: tools/server/node/config/grant_warnings.cpp
 import json
+import subprocess
 import unittest
 from pathlib import Path
 
-from bv_node import eventually, hosting, temporary_folder
+from bv_node import binary, eventually, hosting, temporary_folder
 from checked import Browser, Checked, bearer, code_of
 from mock_service import MockService
 
@@ -63,6 +65,35 @@ class restricted_inputs_test(unittest.TestCase):
         self.assertNotIn(b"tok_4242", shown("timeline"))
         self.assertNotIn(b"tok_4242", shown("scenario"))
         self.assertIn(b"tok_4242", shown("timeline", "bv_fields:secret"))
+
+
+class declarations_test(unittest.TestCase):
+    def check(self, code: str) -> tuple[int, list[str]]:
+        with temporary_folder() as folder:
+            Path(folder, "visit.lua").write_text(code)
+            Path(folder, "node.toml").write_text('[node]\napps = []\ndata_dir = "data"\n[lua]\nfiles = ["visit.lua"]\n')
+            done = subprocess.run([binary(), "node", "--check", "--config", "node.toml"], cwd=folder, capture_output=True, text=True, timeout=60)
+        return done.returncode, done.stderr.splitlines()
+
+    def test_users_cannot_start_a_saga_with_a_personal_input(self) -> None:
+        personal, by_users = 'input = {phone = fields.phone', 'users_can_start = true, input = {phone = "text"'
+        for harmless in (personal, by_users):
+            self.assertEqual(self.check(CODE.replace('input = {phone = "text"', harmless)), (0, []))
+        code, lines = self.check(CODE.replace('input = {phone = "text"', "users_can_start = true, " + personal))
+        self.assertEqual(code, 2)
+        self.assertRegex(lines[0], "users can start the saga 'deposit'.*personal_input_not_encrypted")
+
+    def test_a_misspelled_grant_is_reported(self) -> None:
+        def warnings(grants: str) -> list[str]:
+            code, lines = self.check(CODE.replace('customer = {"visit:write"}', grants))
+            self.assertEqual(code, 0, lines)
+            return lines
+
+        self.assertEqual(warnings('vet = {"visit:write:any", "saga:read", "saga:signal", "bv_fields:secret"}'), [])
+        self.assertEqual(warnings('customer = {"visit:wirte"}'),
+                         ["warning: the grants of 'visit' to the role customer: there is no scope visit:wirte; did you mean visit:write?"])
+        self.assertEqual(warnings('custmer = {"visit:write"}'),
+                         ["warning: the grants of 'visit' to the role custmer: this is a new role; did you mean customer?"])
 
 
 if __name__ == "__main__":

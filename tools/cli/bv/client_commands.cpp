@@ -100,7 +100,8 @@ CLI::App* add_saga_check(CLI::App& sagas, invocation& call) {
   options.where.of = call.of;
   auto* check = sagas.add_subcommand(
       "check", "Replay the unfinished runs against new code, and list those that would break. Changes nothing");
-  check->add_option("--config", options.config_file, "The config with the new code; default: the embedded config");
+  check->add_option("--config", options.config_file,
+                    "The config with the new code; default: node.toml if it exists, else the embedded config");
   check->add_option("--definition", options.definition, "Check only the runs of this saga definition");
   add_connection_options(*check, options.where);
   auto* tenant =

@@ -20,7 +20,6 @@
 #include "sagas/engine/engine.hpp"
 #include "tools/cli/bv/service/service_report.hpp"
 #include "tools/cli/sagas/check_command.hpp"
-#include "tools/server/lua/defined/lua_source.hpp"
 #include "tools/server/node/caretaker.hpp"
 #include "tools/server/node/config/config.hpp"
 #include "tools/server/node/config/connector_checks.hpp"
@@ -247,7 +246,7 @@ int run_node_command(const node_command_options& options) {
         std::fprintf(stderr, "warning: %s\n", std::string(note.message).c_str());
     };
     for (const auto& warning : config->warnings) print_warning({runtime::note_level::warning, warning});
-    if (const auto checked = repl::check_lua_files_unambiguous(*config, options.config_file); !checked)
+    if (const auto checked = check_code_files_unambiguous(runs, *config, options.config_file); !checked)
       print_warning({runtime::note_level::warning, checked.error().message});
     for (const auto& [name, reason] : config->of<tracing::settings>().ignored_variables)
       std::fprintf(stderr, "warning: ignoring %s: %s\n", name.c_str(), reason.c_str());

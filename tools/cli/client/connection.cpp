@@ -95,8 +95,11 @@ result<std::unique_ptr<rpc::node_client>> connect_to(const connection_options& w
   };
   auto client = rpc::remote_client::connect(place, std::move(how));
   if (client) return *std::move(client);
-  // An HTTP port accepts the connection and then does not respond.
-  if (client.error().code == "node_unreachable" && !where.address.empty() && !place.starts_with("unix:"))
+  if (client.error().code != "node_unreachable" || place.starts_with("unix:")) return failure(client.error());
+  if (address == usual_address(where.of))
+    client.error().message += "; no node is at the default address " + address +
+                              ": start one, change to the directory of `bv dev`, or name another with --connect";
+  else  // An HTTP port accepts the connection and then does not respond.
     client.error().message += "; --connect takes the node's RPC port (9200 by default), not its HTTP port";
   return failure(client.error());
 }

@@ -12,7 +12,7 @@ class BuildError extends Error {}
 
 function readPackage() {
   try {
-    return fs.existsSync("package.json") ? JSON.parse(fs.readFileSync("package.json", "utf8")) : {};
+    return fs.existsSync("package.json") ? JSON.parse(fs.readFileSync("package.json", "utf8").replace(/^\uFEFF/, "")) : {};
   } catch (error) {
     throw new BuildError(`package.json: ${error.message}`);
   }

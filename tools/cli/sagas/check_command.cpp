@@ -11,12 +11,13 @@
 #include "tools/cli/sagas/repair_commands.hpp"
 #include "tools/cli/sagas/replay_check.hpp"
 #include "tools/cli/sagas/unfinished_runs.hpp"
-#include "tools/server/lua/defined/lua_source.hpp"
 #include "tools/server/node/config/own_environment.hpp"
 #include "tools/server/node/data_folder/opening.hpp"
 
 namespace bv::tools {
 namespace {
+
+constexpr const char* project_config_file = "node.toml";
 
 /// `bv node --check` reads a log of up to this size, and prints this many runs.
 constexpr std::uintmax_t quick_check_log_bytes_max = std::uintmax_t{256} << 20;
@@ -62,6 +63,14 @@ class run_checker {
     ++(was_broken ? still_parked_ : breaking_);
     print(key, *state, *found, was_broken);
     return {};
+  }
+
+  /// After the runs, because those of a definition that the new code lacks are findings.
+  [[nodiscard]] result<void> check_filter() const {
+    if (definition_.empty() || checked_ > 0 || known_.find(definition_)) return {};
+    return failure(error_kind::not_found, "saga_definition_unknown",
+                   "neither the new code nor an unfinished run has the definition '" + definition_ + "'",
+                   "--definition");
   }
 
   /// Prints the summary, and returns the exit code.
@@ -120,17 +129,21 @@ result<void> read_runs_to_check(const saga_check_options& options, node_config c
 }  // namespace
 
 int run_saga_check(const saga_check_options& options, const client_manner& how) {
-  const auto config = load_config(options.config_file, own_environment(), options.where.of);
+  std::error_code absent;
+  const bool is_in_project = options.config_file.empty() && std::filesystem::exists(project_config_file, absent);
+  const std::string config_file = is_in_project ? project_config_file : options.config_file;
+  const auto config = load_config(config_file, own_environment(), options.where.of);
   const auto load = [&] { return with_loaded_domains(options.where.of, *config, [](const runtime::note&) {}); };
   const auto loaded =
-      config ? repl::check_lua_files_unambiguous(*config, options.config_file).and_then(load) : program{};
+      config ? check_code_files_unambiguous(options.where.of, *config, config_file).and_then(load) : program{};
   if (!config || !loaded) {
     print_problem(to_text(config ? config_problems{loaded.error()} : config.error()));
     return exit_usage;
   }
   const sagas::application hosted(*loaded->domains, {}, {}, config->of<sagas::saga_settings>());
   run_checker checker(hosted.engine().known, options.definition, how);
-  const auto read = read_runs_to_check(options, *config, how, std::bind_front(&run_checker::check, &checker));
+  const auto visit = std::bind_front(&run_checker::check, &checker);
+  const auto read = read_runs_to_check(options, *config, how, visit).and_then([&] { return checker.check_filter(); });
   return read ? checker.finish() : tell_failure("sagas check", read.error(), how.on.json);
 }
 

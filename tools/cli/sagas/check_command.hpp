@@ -9,7 +9,7 @@
 namespace bv::tools {
 
 struct saga_check_options {
-  std::string config_file;  ///< of the new code; empty: the embedded default
+  std::string config_file;  ///< of the new code; empty: node.toml if it exists, else the embedded default
   std::string definition;   ///< empty: all
   std::string data_dir;     ///< empty: the runs come from the node at `where`
   connection_options where;

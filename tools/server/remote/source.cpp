@@ -179,6 +179,14 @@ result<tools::loaded_domains> load_remote(const remote_settings& chosen, const r
   return loaded;
 }
 
+std::vector<std::string> files_of(const tools::node_config& config) {
+  const auto& chosen = config.of<remote_settings>();
+  auto files = chosen.contracts;
+  for (const auto& one : chosen.aggregates) files.push_back(one.contract);
+  for (const auto& one : chosen.manifests) files.push_back(one.file);
+  return files;
+}
+
 }  // namespace
 
 tools::domain_source source() {
@@ -198,9 +206,9 @@ tools::domain_source source() {
                   .key("timeout_ms", config::span<std::chrono::milliseconds>(10, 60'000), &remote_settings::timeout)
                   .key("connections", config::integer(1, 64), &remote_settings::connections)
                   .key("authority", config::file(), &remote_settings::authority),
-          .load = [](const tools::node_config& config, const std::vector<domain>&, const runtime::note_handler& notes) {
-            return load_remote(config.of<remote_settings>(), notes);
-          }};
+          .load = [](const tools::node_config& config, const std::vector<domain>&,
+                     const runtime::note_handler& notes) { return load_remote(config.of<remote_settings>(), notes); },
+          .files = files_of};
 }
 
 result<handler_types> load_handler_types(const tools::program& program, tools::node_config config) {

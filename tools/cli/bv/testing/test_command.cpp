@@ -116,7 +116,7 @@ int run_tests(test_command_options options) {
     print_problem(tools::to_text(config.error()) + "bv test needs the definitions: pass --config FILE or --lua FILE\n");
     return exit_usage;
   }
-  if (const auto checked = repl::check_lua_files_unambiguous(*config, options.config_file);
+  if (const auto checked = check_code_files_unambiguous(options.hosted, *config, options.config_file);
       !checked && options.lua_files.empty())
     return refuse_tests(checked.error(), exit_usage);
   const auto lua_files = options.lua_files.empty() ? repl::lua_files_of(*config) : options.lua_files;

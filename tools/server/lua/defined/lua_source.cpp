@@ -1,6 +1,5 @@
 #include "tools/server/lua/defined/lua_source.hpp"
 
-#include <filesystem>
 #include <utility>
 
 #include "protocols/rpc/contract_nodes.hpp"
@@ -47,20 +46,7 @@ tools::domain_source lua_source() {
     const auto made = read_lua_files(chosen.of<lua_settings>().files);
     return made ? config::problems{} : config::problems{made.error()};
   };
-  return {std::move(settings), load_lua};
-}
-
-result<void> check_lua_files_unambiguous(const tools::node_config& config, const std::string& config_file) {
-  const auto folder = std::filesystem::path(config_file).parent_path();
-  for (const auto& file : lua_files_of(config)) {
-    std::error_code absent;
-    if (std::filesystem::exists(folder / file, absent) && !std::filesystem::equivalent(folder / file, file, absent))
-      return failure(error_kind::invalid, "config_value",
-                     "[lua] files names " + file + " in the working directory, not " + (folder / file).string() +
-                         "; run the command in the directory of the config file, or use an absolute path",
-                     config_file);
-  }
-  return {};
+  return {std::move(settings), load_lua, lua_files_of};
 }
 
 }  // namespace bv::repl

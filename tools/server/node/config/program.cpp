@@ -1,6 +1,7 @@
 #include "tools/server/node/config/program.hpp"
 
 #include <algorithm>
+#include <filesystem>
 #include <iterator>
 #include <map>
 #include <utility>
@@ -9,6 +10,7 @@
 #include "protocols/services/settings.hpp"
 #include "sagas/engine/linking/link_domains.hpp"
 #include "tools/server/node/config/config.hpp"
+#include "tools/server/node/config/grant_warnings.hpp"
 
 namespace bv::tools {
 
@@ -82,6 +84,22 @@ result<void> check_health(const program& hosted) {
   return health;
 }
 
+result<void> check_code_files_unambiguous(const program& of, const node_config& config,
+                                          const std::string& config_file) {
+  const auto folder = std::filesystem::path(config_file).parent_path();
+  for (const auto& source : of.sources)
+    for (const auto& file : source.files ? source.files(config) : std::vector<std::string>()) {
+      std::error_code absent;
+      if (std::filesystem::exists(folder / file, absent) && !std::filesystem::equivalent(folder / file, file, absent))
+        return failure(error_kind::invalid, "config_value",
+                       "[" + source.settings.name + "] names " + file + " in the working directory, not " +
+                           (folder / file).string() +
+                           "; run the command in the directory of the config file, or use an absolute path",
+                       config_file);
+    }
+  return {};
+}
+
 result<program> with_loaded_domains(program of, const node_config& config, const runtime::note_handler& notes) {
   BV_ASSIGN(of, with_apps(std::move(of), config.node.apps));
   auto all = *of.domains;
@@ -96,6 +114,8 @@ result<program> with_loaded_domains(program of, const node_config& config, const
   BV_TRY(check_names(all));
   BV_TRY(check_schedules(all));
   BV_ASSIGN(all, sagas::link_domains(std::move(all), notes));
+  if (notes)
+    for (const auto& warning : grant_warnings(all)) notes({runtime::note_level::warning, warning});
   std::vector<std::string> service_names;
   for (const auto* service : outbound_services_of(*of.protocols)) service_names.push_back(service->name);
   for (const auto& hosted : all)

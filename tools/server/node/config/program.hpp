@@ -41,6 +41,8 @@ struct domain_source {
   std::function<result<loaded_domains>(const node_config& config, const std::vector<domain>& compiled,
                                        runtime::note_handler notes)>
       load;
+  /// The files with code or contracts that the table names.
+  std::function<std::vector<std::string>(const node_config& config)> files = {};
 };
 
 /// What a node hosts and speaks: the program that runs it says so.
@@ -69,6 +71,10 @@ result<void> check_health(const program& hosted);
 result<void> check_aggregate_names(std::vector<const schema::aggregate_contract*> all);
 /// As that; and error `name_taken` if two read models or sagas have one name, or a domain has that of an application's.
 result<void> check_names(const std::vector<domain>& all);
+
+/// Relative paths start at the working directory. Error `config_value` if a source's file also lies beside the config
+/// file, because a check would then pass code that it has not read.
+result<void> check_code_files_unambiguous(const program& of, const node_config& config, const std::string& config_file);
 
 /// `of` with the applications and the domains of the config. Errors: those of its sources and of check_names().
 result<program> with_loaded_domains(program of, const node_config& config, const runtime::note_handler& notes);

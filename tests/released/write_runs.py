@@ -43,7 +43,7 @@ saga("trip", {
 saga("leg", {
   input = {number = "integer"},
   run = function(run, input)
-    if input.number == 1 then return run:continue_with{number = 2} end
+    if input.number == 1 then run:sleep(1) return run:continue_with{number = 2} end
     run:wait("go")
     return {number = input.number}
   end,
@@ -54,6 +54,8 @@ saga("approval", {input = {}, deadline = days(3650), steps = {{name = "approve",
 
 
 class writer(workflow_case):
+    applications = {"BV_NODE_SAMPLE_DATA": "false"}  # that release has no `apps`
+
     def runTest(self) -> None:
         statuses = {"busy": 503, "missing": 404}
         self.mock.respond = lambda request: Response(statuses.get(request.path.rpartition("/")[2], 200))

@@ -10,6 +10,8 @@ ARCHIVE = Path(__file__).resolve().parents[2] / "released/1/7629ad82/runs.tar.xz
 
 
 class released_runs_test(workflow_case):
+    applications = {"BV_NODE_SAMPLE_DATA": "false"}
+
     def test_every_run_finishes_and_a_repeated_call_keeps_its_key(self) -> None:
         with tarfile.open(ARCHIVE) as archive:
             archive.extractall(self.folder)
@@ -22,7 +24,7 @@ class released_runs_test(workflow_case):
         self.rests("approval-1", "completed")
 
         self.rests("trip-parked", "parked")
-        self.bv("sagas", "skip", "trip-parked", "--reason", "the hotel has no such booking")
+        self.bv("deadletters", "skip", "trip-parked", "--reason", "the hotel has no such booking")
         self.rests("trip-parked", "compensated")
 
         earlier_keys = json.loads((self.folder / "keys.json").read_text())

@@ -68,24 +68,29 @@ class restricted_inputs_test(unittest.TestCase):
 
 
 class declarations_test(unittest.TestCase):
-    def check(self, code: str) -> tuple[int, list[str]]:
+    def check(self, table: str, files: dict[str, str]) -> tuple[int, list[str]]:
         with temporary_folder() as folder:
-            Path(folder, "visit.lua").write_text(code)
-            Path(folder, "node.toml").write_text('[node]\napps = []\ndata_dir = "data"\n[lua]\nfiles = ["visit.lua"]\n')
+            for name, text in {**files, "node.toml": f'[node]\napps = []\ndata_dir = "data"\n{table}\n'}.items():
+                Path(folder, name).write_text(text)
             done = subprocess.run([binary(), "node", "--check", "--config", "node.toml"], cwd=folder, capture_output=True, text=True, timeout=60)
         return done.returncode, done.stderr.splitlines()
 
     def test_users_cannot_start_a_saga_with_a_personal_input(self) -> None:
-        personal, by_users = 'input = {phone = fields.phone', 'users_can_start = true, input = {phone = "text"'
-        for harmless in (personal, by_users):
-            self.assertEqual(self.check(CODE.replace('input = {phone = "text"', harmless)), (0, []))
-        code, lines = self.check(CODE.replace('input = {phone = "text"', "users_can_start = true, " + personal))
+        def check(annotation: str, by_users: bool) -> tuple[int, list[str]]:
+            saga = {"name": "deposit", "input": "Deposit", "usersCanStart": by_users}
+            return self.check('[remote]\ncontracts = ["types.capnp"]\nmanifests = ["manifest.json unix:handler.sock"]', {
+                "types.capnp": f'@0xe7a1c0de00000002; using Bv = import "/protocols/schema/bv.capnp"; struct Deposit {{ phone @0 :Text {annotation}; }}',
+                "manifest.json": json.dumps({"digest": "1", "sagas": [saga]})})
+
+        self.assertEqual(check("$Bv.personal", by_users=False), (0, []))
+        self.assertEqual(check("", by_users=True), (0, []))
+        code, lines = check("$Bv.personal", by_users=True)
         self.assertEqual(code, 2)
         self.assertRegex(lines[0], "users can start the saga 'deposit'.*personal_input_not_encrypted")
 
     def test_a_misspelled_grant_is_reported(self) -> None:
         def warnings(grants: str) -> list[str]:
-            code, lines = self.check(CODE.replace('customer = {"visit:write"}', grants))
+            code, lines = self.check('[lua]\nfiles = ["visit.lua"]', {"visit.lua": CODE.replace('customer = {"visit:write"}', grants)})
             self.assertEqual(code, 0, lines)
             return lines
 

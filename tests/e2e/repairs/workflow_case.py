@@ -19,6 +19,7 @@ RESTING = ("completed", "compensated", "cancelled", "parked", "discarded")
 
 class workflow_case(unittest.TestCase):
     node: Node
+    applications = hosting()
     operator = {"X-User-Id": "boss"}
 
     def setUp(self) -> None:
@@ -41,7 +42,7 @@ class workflow_case(unittest.TestCase):
             self.node.kill()
         else:
             self.node = self.new_node()
-            self.node.settings |= {**hosting(), "BV_CLUSTER_SHARDS": 2}
+            self.node.settings |= {**self.applications, "BV_CLUSTER_SHARDS": 2}
             self.addCleanup(self.node.close)
         self.node.config = self.write_project(code, settings)
         self.node.start()

@@ -1,11 +1,11 @@
 # The command line. The root comes to sdk/ earlier: the pages need it.
 cli_sources = []
 
+subdir('client')
 subdir('admin')
 subdir('maintenance')
 subdir('region')
 subdir('sim')
-subdir('client')
 subdir('sagas')
 subdir('analytics')
 subdir('handler_sdk')

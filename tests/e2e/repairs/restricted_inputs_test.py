@@ -79,7 +79,8 @@ class declarations_test(unittest.TestCase):
         def check(annotation: str, by_users: bool) -> tuple[int, list[str]]:
             saga = {"name": "deposit", "input": "Deposit", "usersCanStart": by_users}
             return self.check('[remote]\ncontracts = ["types.capnp"]\nmanifests = ["manifest.json unix:handler.sock"]', {
-                "types.capnp": f'@0xe7a1c0de00000002; using Bv = import "/protocols/schema/bv.capnp"; struct Deposit {{ phone @0 :Text {annotation}; }}',
+                "types.capnp": '@0xe7a1c0de00000002; using Bv = import "/protocols/schema/bv.capnp";'
+                               f'struct Deposit {{ phone @0 :Text {annotation}; }}',
                 "manifest.json": json.dumps({"digest": "1", "sagas": [saga]})})
 
         self.assertEqual(check("$Bv.personal", by_users=False), (0, []))

@@ -99,7 +99,7 @@ TEST_CASE("completion: variables that hold an actor are known, in this chunk and
 
 TEST_CASE("completion: globals of the session, of the node, and of every session") {
   CHECK(offered("t|") == "tenant time_parts total");
-  CHECK(offered("x = sa|") == "saga sagas");
+  CHECK(offered("x = sa|") == "saga saga_tree sagas");
   CHECK(offered("expect|") == "expect expect_error");
   CHECK(tabbed("clus|") == "cluster.");
   CHECK(offered("cluster.|") == "nodes shards status");

@@ -89,11 +89,11 @@ struct handler_context {
   void ask(std::string name, std::string object, Read read, std::function<void(result<Response>)> done,
            std::shared_ptr<follow_up> next = {}) const {
     const auto response = std::make_shared<std::optional<Response>>();
-    const auto keep = [response, read = std::move(read)](const schema::json_node& node) -> result<void> {
+    auto keep = [response, read = std::move(read)](const schema::json_node& node) -> result<void> {
       BV_ASSIGN(*response, read(node));
       return {};
     };
-    send({std::move(name), std::move(object), keep, std::move(next)},
+    send({std::move(name), std::move(object), std::move(keep), std::move(next)},
          [response, done = std::move(done)](const result<runtime::remote_outcome>& outcome) {
            outcome ? done(std::move(**response)) : done(failure(outcome.error()));
          });

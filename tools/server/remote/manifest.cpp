@@ -68,7 +68,8 @@ std::vector<json_value> manifest::definitions(const std::string& list) {
     root()[list].reject("must have at most " + std::to_string(definitions_per_list_max) + " elements");
     return {};
   }
-  for (auto& element : all) element = {element.node(), list + "[" + element["name"].text() + "]", fault_};
+  for (auto& element : all)
+    if (const auto name = element["name"].text(); element) element = {*element.node(), fault_, list + "[" + name + "]"};
   return all;
 }
 

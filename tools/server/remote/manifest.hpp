@@ -27,7 +27,7 @@ class manifest {
   result<void> link(std::vector<domain>& all);
 
  private:
-  json_value root() { return {&tape_.root(), "", fault_}; }
+  json_value root() { return {tape_.root(), fault_}; }
   /// The elements of a list of definitions, which their names identify in errors.
   std::vector<json_value> definitions(const std::string& list);
   [[nodiscard]] result<void> check() const;

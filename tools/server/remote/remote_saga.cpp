@@ -30,7 +30,7 @@ struct value_source {
     for (const auto& name : path)
       if (node) node = schema::find_member(*node, name);
     json_fault unused;
-    return json_value(node, "", unused).json();
+    return node ? json_value(*node, unused).json() : "null";
   }
 
   /// A string as it is, nothing for an absent field, and any other value as JSON.

@@ -70,7 +70,7 @@ std::optional<bytes> read_row(const schema::struct_type& type, const json_value&
 result<projected> read_projected(const schema::struct_type& row, const std::vector<std::string>& tenants,
                                  const schema::json_node& node) {
   json_fault fault;
-  const json_value response(&node, "", fault);
+  const json_value response(node, fault);
   response.allow_only({"id", "applied", "missing", "failed"});
   projected read;
   if (const auto text = response["failed"]) read.failed = handler_failure(text.text());

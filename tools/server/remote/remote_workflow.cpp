@@ -38,7 +38,10 @@ class replayed_run {
 
   /// Converts the steps that are new since the previous call.
   result<void> update(const sagas::run::state& state) {
-    auto& outlined = outline_.state.history;
+    // A reader of an earlier response may still use the outline on another thread.
+    const auto outline = std::make_shared<run_outline>(*outline_);
+    outline_ = outline;
+    auto& outlined = outline->state.history;
     while (outlined.size() < state.history.size()) {
       const auto& record = state.history[outlined.size()];
       BV_ASSIGN(const auto json,
@@ -48,9 +51,9 @@ class replayed_run {
       plan.signature = record.plan.signature;
       plan.source = record.plan.source;
       plan.calls.resize(record.plan.calls.size());
-      outline_.past_point_of_no_return = outline_.past_point_of_no_return || record.plan.point_of_no_return;
+      outline->past_point_of_no_return = outline->past_point_of_no_return || record.plan.point_of_no_return;
     }
-    outline_.now = sagas::workflow_time(state, state.history.size());
+    outline->now = sagas::workflow_time(state, state.history.size());
     return {};
   }
 
@@ -75,8 +78,8 @@ class replayed_run {
   /// Reads a response to `resume` on any thread. It does not own the link.
   [[nodiscard]] auto decision_reader() const {
     const auto& context = function_->context;
-    return [known = context.known, types = context.types, input = function_->input,
-            run = outline_](const schema::json_node& response) { return read_decision(*known, *input, run, response); };
+    return [known = context.known, types = context.types, input = function_->input, run = outline_](
+               const schema::json_node& response) { return read_decision(*known, *input, *run, response); };
   }
 
   [[nodiscard]] const handler_context& context() const { return function_->context; }
@@ -86,7 +89,7 @@ class replayed_run {
   const std::shared_ptr<const remote_function> function_;
   const entity_key run_;
   const sagas::saga_input input_;
-  run_outline outline_;
+  std::shared_ptr<const run_outline> outline_ = std::make_shared<run_outline>();
   std::string history_;  ///< the steps of the outline as elements of a JSON array
 };
 

@@ -68,7 +68,7 @@ class view_query final : public runtime::query_handler {
     if (!from.accepts_stale) BV_TRY(check_running(status));
     BV_ASSIGN(const auto tape, schema::json_tape::parse(text));
     json_fault fault;
-    const json_value parameters(&tape.root(), "", fault);
+    const json_value parameters(tape.root(), fault);
     auto key = bytes(tenant) + '/';
     const bool complete = append_key(key, parameters, from);
     if (fault) return failure(error_kind::invalid, "number_out_of_range", *fault);

@@ -279,7 +279,7 @@ error read_execution_failure(const json_value& response) {
 result<sagas::workflow_decision> read_decision(const catalog& known, const schema::struct_type& input,
                                                const run_outline& run, const schema::json_node& node) {
   json_fault fault;
-  const json_value response(&node, "", fault);
+  const json_value response(node, fault);
   auto source = response["step"] ? response["step"]["source"].text_or("") : response["source"].text_or("");
   const auto invalid = [&] {
     return failure(error_kind::internal, "handler_answer_invalid", "the handler's response is invalid",
@@ -311,7 +311,7 @@ result<sagas::workflow_decision> read_decision(const catalog& known, const schem
 
 result<execution_report> read_execution(const schema::json_node& node) {
   json_fault fault;
-  const json_value response(&node, "", fault);
+  const json_value response(node, fault);
   response.allow_only({"id", "running", "ended", "rejected", "threw", "unrecordable", "unknown", "busy", "failed"});
   execution_report report;
   std::optional<error> failed;

@@ -26,15 +26,51 @@ std::string real_json(double number) {
   return {text.data(), written.ptr};
 }
 
+const schema::json_node* unless_null(const schema::json_node& node) {
+  return node.of == node_kind::null ? nullptr : &node;
+}
+
+void append_name(std::string& path, std::string_view name) {
+  if (!path.empty()) path += '.';
+  path += name;
+}
+
 }  // namespace
 
-json_value::json_value(const schema::json_node* node, std::string path, json_fault& fault)
-    : node_(node != nullptr && node->of == node_kind::null ? nullptr : node), path_(std::move(path)), fault_(&fault) {}
+json_value::json_value(const schema::json_node& root, json_fault& fault, std::string root_name)
+    : node_(unless_null(root)), root_(&root), place_(&root), root_name_(std::move(root_name)), fault_(&fault) {}
+
+json_value json_value::descendant(const schema::json_node& place) const {
+  auto value = *this;
+  value.node_ = unless_null(place);
+  value.place_ = &place;
+  return value;
+}
 
 json_value json_value::operator[](std::string_view name) const {
   if (node_ && !is(node_kind::object)) reject("must be an object");
-  return {is(node_kind::object) ? schema::find_member(*node_, name) : nullptr,
-          path_.empty() ? std::string(name) : (path_ + ".").append(name), *fault_};
+  if (const auto* const member = is(node_kind::object) ? schema::find_member(*node_, name) : nullptr)
+    return descendant(*member);
+  auto absent = *this;
+  absent.node_ = nullptr;
+  append_name(absent.absent_path_, name);
+  return absent;
+}
+
+std::string json_value::path() const {
+  auto text = root_name_;
+  for (const auto* parent = root_; parent != place_;) {
+    const auto* child = schema::first_child(*parent);
+    std::size_t index = 0;
+    for (; schema::next_sibling(*child) <= place_; ++index) child = schema::next_sibling(*child);
+    if (parent->of == node_kind::array)
+      text += fmt::format("[{}]", index);
+    else
+      append_name(text, child->key);
+    parent = child;
+  }
+  if (!absent_path_.empty()) append_name(text, absent_path_);
+  return text;
 }
 
 void json_value::allow_only(std::initializer_list<std::string_view> names) const {
@@ -49,8 +85,7 @@ std::vector<json_value> json_value::elements() const {
   if (node_ && !is(node_kind::array)) reject("must be an array");
   if (!is(node_kind::array)) return all;
   all.reserve(node_->children);
-  for (const auto& element : schema::children_of(*node_))
-    all.emplace_back(&element, path_ + "[" + std::to_string(all.size()) + "]", *fault_);
+  for (const auto& element : schema::children_of(*node_)) all.push_back(descendant(element));
   return all;
 }
 
@@ -59,8 +94,7 @@ std::vector<std::pair<std::string, json_value>> json_value::members() const {
   if (node_ && !is(node_kind::object)) reject("must be an object");
   if (!is(node_kind::object)) return all;
   all.reserve(node_->children);
-  for (const auto& member : schema::children_of(*node_))
-    all.emplace_back(member.key, json_value(&member, (path_ + ".").append(member.key), *fault_));
+  for (const auto& member : schema::children_of(*node_)) all.emplace_back(member.key, descendant(member));
   return all;
 }
 
@@ -96,7 +130,9 @@ std::string json_value::json() const {
 }
 
 void json_value::reject(std::string_view problem) const {
-  if (!*fault_) *fault_ = path_.empty() ? std::string(problem) : (path_ + ": ").append(problem);
+  if (*fault_) return;
+  const auto place = path();
+  *fault_ = place.empty() ? std::string(problem) : fmt::format("{}: {}", place, problem);
 }
 
 void append_node(std::string& out, const schema::json_node& node, const schema::struct_type* type) {

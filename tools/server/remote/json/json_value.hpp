@@ -23,7 +23,8 @@ using json_fault = std::optional<std::string>;
 /// and returns an empty value, so a reader checks the json_fault once, at its end. The node and the fault must outlive it.
 class json_value {
  public:
-  json_value(const schema::json_node* node, std::string path, json_fault& fault);
+  /// Paths in the fault start with `root_name`.
+  json_value(const schema::json_node& root, json_fault& fault, std::string root_name = {});
 
   /// False if it is absent or null.
   explicit operator bool() const { return node_ != nullptr; }
@@ -56,8 +57,15 @@ class json_value {
   }
 
  private:
+  [[nodiscard]] json_value descendant(const schema::json_node& place) const;
+  /// Found only for a mistake, because most responses have none.
+  [[nodiscard]] std::string path() const;
+
   const schema::json_node* node_;
-  std::string path_;
+  const schema::json_node* root_;
+  const schema::json_node* place_;  ///< the value, or its nearest ancestor that exists
+  std::string absent_path_;         ///< from `place_` to the value
+  std::string root_name_;
   json_fault* fault_;
 };
 

@@ -22,8 +22,8 @@ constexpr std::chrono::milliseconds dev_socket_poll_interval{20};
 /// The path in the file, padded with zeros, so that one write replaces it.
 using marker_content = std::array<char, PATH_MAX>;
 
-flock whole_file_lock() {
-  flock lock{};
+struct flock whole_file_lock() {
+  struct flock lock {};
   lock.l_type = F_WRLCK;
   return lock;
 }

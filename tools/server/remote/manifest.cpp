@@ -1,5 +1,7 @@
 #include "tools/server/remote/manifest.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <map>
 
@@ -69,7 +71,8 @@ std::vector<json_value> manifest::definitions(const std::string& list) {
     return {};
   }
   for (auto& element : all)
-    if (const auto name = element["name"].text(); element) element = {*element.node(), fault_, list + "[" + name + "]"};
+    if (const auto name = element["name"].text(); element)
+      element = {*element.node(), fault_, fmt::format("{}[{}]", list, name)};
   return all;
 }
 

@@ -335,7 +335,7 @@ TEST_CASE("remote read model: keys sort as their parts do") {
     schema::append_json_string(json, parts.first);
     const auto tape = schema::json_tape::parse(json + "," + std::to_string(parts.second) + "]").value();
     json_fault fault;
-    return row_key("default", {&tape.root(), "", fault});
+    return row_key("default", {tape.root(), fault});
   };
   for (int round = 0; round < 500; ++round) {
     const auto left = draw(), right = draw();

@@ -115,7 +115,9 @@ void shard_member::tick(bool in_heartbeat) {
 void shard_member::on_link(node_id peer, bool up) {
   told_able_at_ms_.erase(peer);
   if (up) check_clock();
-  replica_.on_link(peer, up, !place_.links.understands(peer, feature::lead_notice));
+  const bool expects_notice = place_.links.features().own() >= level_of(feature::lead_notice) &&
+                              place_.links.understands(peer, feature::lead_notice);
+  replica_.on_link(peer, up, !expects_notice);
   elsewhere_.on_link(peer, up);
   tell_leader();
 }

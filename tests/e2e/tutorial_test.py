@@ -111,7 +111,7 @@ class tutorial_test(unittest.TestCase):
         self.run_in(tree, "meson", "setup", "build", *BUILDS["default"].meson_options())
         programs = [f"tests/{name}_test" for name in ("commerce", "cinema", "protocols")]
         self.run_in(tree, "ninja", "-C", "build", "bv", *programs)
-        told = self.run_in(tree, "build/tests/commerce_test", "--test-case=coupon*")
+        told = self.run_in(tree, "build/tests/commerce_test", "--test-case=coupon:*")
         self.assertRegex(told, r"test cases:\s+3 \|\s+3 passed")
         for program in programs:
             self.run_in(tree, f"build/{program}")  # nothing else minds the new aggregate

@@ -105,7 +105,9 @@ bool must_be_given(const field& of) {
       for (const auto& inner : of.structure->fields())
         if (inner.required) return true;
       return false;
-    default: return is_integer(of.of) && default_breaks_range(of);
+    default:
+      // An instant of 0 is empty, like a text without characters, and released versions let clients omit one with a range.
+      return of.instant ? of.bounds.min_length.value_or(0) > 0 : is_integer(of.of) && default_breaks_range(of);
   }
 }
 

@@ -92,8 +92,8 @@ class rules {
     const std::string_view name = member.getName().cStr();
     if ((has(notes, words::min) || has(notes, words::max)) && !is_integer(type))
       refuse(node, name, "$min and $max apply only to integers");
-    if ((has(notes, words::min_length) || has(notes, words::max_length)) && !type.isText() && !type.isData() &&
-        !type.isList())
+    const bool has_min_length = has(notes, words::min_length) && !has(notes, words::instant);  // requires the instant
+    if ((has_min_length || has(notes, words::max_length)) && !type.isText() && !type.isData() && !type.isList())
       refuse(node, name, "$minLength and $maxLength apply only to a Text, a Data or a List");
     if (has(notes, words::pattern) && !type.isText()) refuse(node, name, "$pattern applies only to a Text");
     if (has(notes, words::generated) && !type.isText()) refuse(node, name, "$generated applies only to a Text");

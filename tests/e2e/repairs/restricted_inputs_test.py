@@ -10,7 +10,8 @@ from checked import Browser, Checked, bearer, code_of
 from mock_service import MockService
 
 CODE = """
-local fields = {phone = {"text", personal = true}, card = {"text", secret = true}, at = {"instant", nullable = false}}
+local fields = {phone = {"text", personal = true}, card = {"text", secret = true}, at = {"instant", nullable = false},
+                reminder = {"instant", min = 1000}}  -- clients of released versions may omit it
 aggregate("visit", {
   state = {customer = {"text", owner = true}},
   commands = {book = fields},

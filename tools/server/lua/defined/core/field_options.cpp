@@ -129,9 +129,9 @@ result<contract_writer::kind_text> with_field_options(contract_writer::kind_text
   BV_ASSIGN(const bool nullable, flag_in(options, "nullable", where + "."));
   if (nullable && field.notes.find(" $Bv.optional") == field.notes.npos) field.notes += " $Bv.optional";
   field.has_presence = field.has_presence || (nullable && field.is_scalar);
-  // An omitted instant is nil unless a minimum excludes it.
-  if (!nullable && options.contains("nullable") && !options.contains("min") && field.notes.starts_with(" $Bv.instant"))
-    field.notes += " $Bv.min(1)";
+  // An omitted instant is nil unless it must not be empty.
+  if (!nullable && options.contains("nullable") && field.notes.starts_with(" $Bv.instant"))
+    field.notes += " $Bv.minLength(1)";
   const bool sized = field.type == "Text" || field.type.starts_with("List");
   for (const auto& [name, note] : {std::pair{"min", sized ? "minLength" : "min"}, {"max", sized ? "maxLength" : "max"}})
     if (const auto* limit = options.if_contains(name)) {

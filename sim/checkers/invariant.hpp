@@ -54,6 +54,7 @@ invariant promises_kept();
 invariant one_leader_a_term();
 invariant served_when_level();
 invariant traces_connected();
+invariant repeated_effect();
 std::vector<invariant> region_invariants();
 
 }  // namespace bv::sim

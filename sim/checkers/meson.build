@@ -4,5 +4,6 @@ sim_sources += files(
   'last_state.cpp', 'linearizable.cpp', 'log_sound.cpp', 'money_conserved.cpp', 'one_state.cpp', 'public_invariants.cpp',
   'read_models.cpp', 'rejections.cpp', 'replicas.cpp', 'saga_book.cpp', 'saga_fold.cpp', 'sagas_end.cpp',
   'stale_is_committed.cpp', 'timers_fire.cpp',
-  'schedules/fire_once.cpp', 'tracing/traces_connected.cpp',
+  'schedules/fire_once.cpp', 'system/repeated_effect.cpp', 'system/replayed_system.cpp',
+  'tracing/traces_connected.cpp',
 )

@@ -1,12 +1,12 @@
 #include "sim/plan/public_playbook.hpp"
 
-#include <algorithm>
 #include <bitvelocity/system_invariant.hpp>
 #include <map>
 #include <utility>
 
 #include "sim/checkers/invariant.hpp"
 #include "sim/checkers/read_events.hpp"
+#include "sim/checkers/system/replayed_system.hpp"
 
 namespace bv {
 namespace {
@@ -35,11 +35,7 @@ class system_watchers final : public sim::judge {
   explicit system_watchers(const bv::invariant& invariant) : judge(invariant.name), invariant_(invariant) {}
 
   void at_end(const sim::observations& seen, std::vector<sim::violation>& found) override {
-    std::vector<const sim::observed_record*> ordered;
-    ordered.reserve(seen.records.size());
-    for (const auto& record : seen.records) ordered.push_back(&record);
-    std::ranges::stable_sort(ordered, {}, [](const auto* record) { return std::pair(record->stamp, record->shard); });
-    for (const auto* record : ordered) replay(*record, found);
+    for (const auto* record : sim::in_causal_order(seen.records)) replay(*record, found);
     for (const auto& [tenant, watcher] : by_tenant_)
       if (const auto wrong = watcher->at_end()) report(found, seen.now, sim::node_name(tenant.first) + ": " + *wrong);
   }

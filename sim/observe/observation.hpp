@@ -13,6 +13,7 @@
 #include "base/hash.hpp"
 #include "base/result.hpp"
 #include "base/time.hpp"
+#include "sim/observe/service_effect.hpp"
 #include "sim/observe/spans.hpp"
 #include "storage/types.hpp"
 
@@ -129,6 +130,8 @@ struct observations {
   observed_traces traces = {};
   /// Those that a primary committed after the cut of a promotion, and those of sagas that a restore discarded.
   std::vector<observed_record> lost_records = {};
+  bool has_lost_records = false;  ///< of any entity, by a restore, a forced promotion or an operator's mistake
+  std::map<std::string, std::vector<service_effect>, std::less<>> effects = {};  ///< by scripted service
 };
 
 }  // namespace bv::sim

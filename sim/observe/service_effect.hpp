@@ -13,6 +13,8 @@ struct service_effect {
   std::string key;
   std::string method, path;  ///< empty unless it is an HTTP service
   bytes body;
+  std::string call_id = {};  ///< of the saga's call; `key` differs if the saga has set its own
+  bytes response = {};       ///< its body
 };
 
 }  // namespace bv::sim

@@ -13,6 +13,7 @@
 #include "base/schema/contract.hpp"
 #include "sagas/engine/domain_list.hpp"
 #include "sim/plan/plan.hpp"
+#include "sim/plan/source_hints.hpp"
 
 /// What a domain tells the simulator of itself, which knows none by name. Its contracts say most: whatever aggregate
 /// there is can be asked, crowded, recorded and judged as any entity is. The rest is here, and all of it may be missing.
@@ -112,6 +113,7 @@ struct playbook {
   std::vector<declared_workload> workloads = {};
   /// The names of the scenarios that the explorer's strategy `storms` runs.
   std::vector<std::string_view> storms = {};
+  source_hints hints = {};
 };
 
 /// Of the domains that have one.

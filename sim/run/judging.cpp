@@ -105,6 +105,8 @@ void runner::read_disks() {
 void runner::end_observations() {
   seen_.now = now();
   seen_.processor = world_.processor().books();
+  for (const auto& [name, service] : world_.scripted()) seen_.effects[name] = service.effects();
+  seen_.has_lost_records = seen_.has_lost_records || !seen_.lost_records.empty();
   observed_ = true;
 }
 

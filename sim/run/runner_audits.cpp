@@ -117,7 +117,7 @@ void runner::allow_for_lost_sagas(const std::vector<observed_record>& records,
 }
 
 void runner::discard_records(const std::function<bool(const observed_record&)>& lost) {
-  std::erase_if(records_, lost);
+  if (std::erase_if(records_, lost) > 0) seen_.has_lost_records = true;
   board_ = {};
   checkers_ = make_checkers(what_).value();
   for (const auto& record : records_) {

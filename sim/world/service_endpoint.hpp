@@ -95,7 +95,7 @@ class scripted_service final : public service_endpoint {
   const service_response* next_response(const incoming& call);
   result<bytes> approve(const incoming& call, const service_response& scripted);
   [[nodiscard]] result<bytes> classified(const incoming& call, sagas::http_response response) const;
-  void take_effect(const incoming& call, const service_response& scripted);
+  void take_effect(const incoming& call, const service_response& scripted, const bytes& response);
   [[nodiscard]] bool happens(std::uint32_t percent) { return percent > 0 && lots_.below(100) < percent; }
   [[nodiscard]] const service_response* first_match(const incoming& call) const;
 

@@ -93,14 +93,14 @@ result<bytes> scripted_service::approve(const incoming& call, const service_resp
   if (verbatim) std::ignore = from_base64(scripted.body_base64, body = {});
   if (!is_http_) {
     auto response = double_ && !verbatim ? double_(call.call.body, scripted.body) : body;
-    if (response) take_effect(call, scripted);
+    if (response) take_effect(call, scripted, *response);
     return response;
   }
   sagas::http_response response{.status = scripted.status == 0 ? std::uint16_t{200} : scripted.status,
                                 .body = std::move(body)};
   for (const auto& line : scripted.headers)
     if (auto header = sagas::parse_header(line, false)) response.headers.push_back(*std::move(header));
-  if (response.status < 300) take_effect(call, scripted);
+  if (response.status < 300) take_effect(call, scripted, response.body);
   return classified(call, std::move(response));
 }
 
@@ -109,9 +109,9 @@ result<bytes> scripted_service::classified(const incoming& call, sagas::http_res
                                   response_size_bytes_max_);
 }
 
-void scripted_service::take_effect(const incoming& call, const service_response& scripted) {
+void scripted_service::take_effect(const incoming& call, const service_response& scripted, const bytes& response) {
   const auto& body = is_http_ ? call.http.body : call.call.body;
-  effects_.push_back({now(), call.key, call.http.method, call.http.path, body});
+  effects_.push_back({now(), call.key, call.http.method, call.http.path, body, call.call.idempotency_key, response});
   if (!scripted.callback) return;
   auto text = call.http.path + " " + body;
   for (const auto& header : call.http.headers) text += " " + header.value;

@@ -11,12 +11,14 @@
 #include "base/schema/evolution/compatibility.hpp"
 #include "sagas/engine/apps/app_choice.hpp"
 #include "sagas/engine/schedules/schedules.hpp"
+#include "sim/plan/playbook.hpp"
 #include "tools/server/lua/defined/declaration.hpp"
 #include "tools/server/lua/defined/lua_aggregate.hpp"
 #include "tools/server/lua/defined/lua_invariant.hpp"
 #include "tools/server/lua/defined/lua_view.hpp"
 #include "tools/server/lua/defined/sagas/lua_saga.hpp"
 #include "tools/server/lua/defined/sagas/lua_schedule.hpp"
+#include "tools/server/lua/defined/source_hints.hpp"
 
 namespace bv::repl {
 namespace {
@@ -259,7 +261,7 @@ result<void> definitions::take_schedule(const actor_definition& what, const std:
 
 result<void> definitions::take_invariant(const actor_definition& what, const std::vector<domain>& compiled) {
   BV_ASSIGN(const auto hosted, with_aggregates(compiled));
-  BV_TRY(make_lua_invariant(what, hosted));
+  BV_TRY(make_lua_playbook({&what}, hosted));
   invariants_.insert_or_assign(what.name, what);
   return {};
 }
@@ -312,12 +314,13 @@ result<std::vector<domain>> definitions::domains(const std::vector<domain>& comp
   const auto known = contracts(compiled);
   BV_ASSIGN(const auto hosted, with_aggregates(compiled));
   auto shared = hosted.back();
-  std::vector<invariant> invariants;
-  for (const auto& [name, what] : invariants_) {
-    BV_ASSIGN(auto one, make_lua_invariant(what, hosted));
-    invariants.push_back(std::move(one));
-  }
-  if (!invariants.empty()) shared.playbook = holding(std::move(invariants));
+  std::vector<const actor_definition*> invariants;
+  for (const auto& [name, what] : invariants_) invariants.push_back(&what);
+  BV_ASSIGN(const auto book, make_lua_playbook(invariants, hosted));
+  shared.playbook = book;
+  for (const auto& [name, aggregate] : aggregates_) add_source_hints(book->hints, aggregate.rules);
+  for (const auto& [name, versions] : sagas_)
+    for (const auto& [version, what] : versions) add_source_hints(book->hints, what.rules, name);
   for (const auto& [name, what] : views_) {
     BV_ASSIGN(auto one, make_lua_view(what, known));
     shared.views.push_back(std::move(one));

@@ -9,7 +9,7 @@ lua_sources += files(
   'sagas/http_request.cpp', 'sagas/lua_saga.cpp', 'sagas/lua_schedule.cpp', 'sagas/lua_workflow.cpp',
   'sagas/start_options.cpp', 'sagas/step_list.cpp', 'sagas/step_options.cpp', 'sagas/workflow_run.cpp', 'sagas/workflow_updates.cpp',
   'declaration.cpp', 'definitions.cpp', 'exported.cpp', 'lua_aggregate.cpp', 'lua_files.cpp', 'lua_invariant.cpp',
-  'lua_view.cpp', 'row_keys.cpp', 'row_scans.cpp', 'view_rows.cpp',
+  'lua_view.cpp', 'row_keys.cpp', 'row_scans.cpp', 'source_hints.cpp', 'system_invariant.cpp', 'view_rows.cpp',
 )
 lua_sources += repl_rules_prelude
 

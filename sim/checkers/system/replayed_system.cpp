@@ -1,0 +1,47 @@
+#include "sim/checkers/system/replayed_system.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "sagas/engine/domain.hpp"
+
+namespace bv::sim {
+
+result<bytes> replayed_entity::state() {
+  for (; applied_ < events_.size(); ++applied_) BV_TRY(type_.replay(*state_, events_[applied_]));
+  return type_.encode(*state_);
+}
+
+replayed_system::replayed_system(const domain_list& hosted) {
+  if (!hosted) return;
+  for (const auto& owner : *hosted)
+    for (const auto& type : owner.aggregates) types_.emplace(type->contract().name(), type.get());
+}
+
+const runtime::aggregate_type* replayed_system::find_type(std::string_view name) const {
+  const auto found = types_.find(name);
+  return found == types_.end() ? nullptr : found->second;
+}
+
+void replayed_system::add(const entity_key& entity, const observed_event& event) {
+  if (const auto* const type = find_type(entity.type()))
+    return entities(*type).try_emplace(std::string(entity.id()), *type).first->second.add(event.payload);
+  sagas::run::event decoded;
+  if (entity.type() != "saga" || !sagas::run::contract::decode(event.payload, decoded)) return;
+  auto& run = runs_[std::string(entity.id())];
+  if (std::holds_alternative<sagas::run::restarted>(decoded)) run = {run.facts};
+  fold(run.facts, decoded);  // sagas_end reports what is wrong with the event
+  if (const auto* returned = std::get_if<sagas::run::returned>(&decoded)) run.output = returned->output;
+  if (const auto* began = std::get_if<sagas::run::compensation_began>(&decoded)) run.fault = began->fault;
+  if (const auto* parked = std::get_if<sagas::run::parked>(&decoded)) run.fault = parked->fault;
+}
+
+std::vector<const observed_record*> in_causal_order(const std::vector<observed_record>& records) {
+  std::vector<const observed_record*> ordered;
+  ordered.reserve(records.size());
+  for (const auto& record : records) ordered.push_back(&record);
+  std::ranges::stable_sort(ordered, {}, [](const auto* record) { return std::pair(record->stamp, record->shard); });
+  return ordered;
+}
+
+}  // namespace bv::sim

@@ -1,0 +1,65 @@
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "runtime/entities/aggregate.hpp"
+#include "sagas/engine/domain_list.hpp"
+#include "sim/checkers/saga_fold.hpp"
+#include "sim/observe/observation.hpp"
+
+namespace bv::sim {
+
+/// One entity's events. Its state is computed when it is asked for.
+class replayed_entity {
+ public:
+  explicit replayed_entity(const runtime::aggregate_type& type) : type_(type), state_(type.create()) {}
+
+  void add(bytes event) { events_.push_back(std::move(event)); }
+  [[nodiscard]] const std::vector<bytes>& events() const { return events_; }
+  /// The encoded state after all events. Error: one of them cannot be applied.
+  result<bytes> state();
+
+ private:
+  const runtime::aggregate_type& type_;
+  std::unique_ptr<runtime::entity_state> state_;
+  std::vector<bytes> events_;
+  std::size_t applied_ = 0;
+};
+
+struct replayed_run {
+  saga_facts facts;
+  std::string output = {};       ///< of a workflow, as JSON
+  sagas::run::fault fault = {};  ///< why it compensates, or is parked
+};
+
+/// The entities and saga runs of one tenant, according to the events that it is given.
+class replayed_system {
+ public:
+  using entities_by_id = std::map<std::string, replayed_entity, std::less<>>;
+
+  explicit replayed_system(const domain_list& hosted);
+
+  /// Ignores the types that no domain has.
+  void add(const entity_key& entity, const observed_event& event);
+
+  /// Null if no domain has it.
+  [[nodiscard]] const runtime::aggregate_type* find_type(std::string_view name) const;
+  [[nodiscard]] entities_by_id& entities(const runtime::aggregate_type& type) { return entities_[&type]; }
+  /// By ID.
+  [[nodiscard]] const std::map<std::string, replayed_run, std::less<>>& runs() const { return runs_; }
+
+ private:
+  std::map<std::string_view, const runtime::aggregate_type*> types_;
+  std::map<const runtime::aggregate_type*, entities_by_id> entities_;
+  std::map<std::string, replayed_run, std::less<>> runs_;
+};
+
+/// The order in which read models apply the records.
+std::vector<const observed_record*> in_causal_order(const std::vector<observed_record>& records);
+
+}  // namespace bv::sim

@@ -241,9 +241,11 @@ result<sim::invariant> make_lua_system_invariant(const actor_definition& what, c
   rules->has_at_end = what.declaration.contains("at_end");
   if (rules->has_at_end && text_in(what.declaration, "at_end") != declared_function)
     return bad_declaration("at_end", "`at_end` must be a function");
-  BV_ASSIGN(const auto handlers, table_in(what.declaration, "on", "a table of functions"));
-  BV_ASSIGN(const auto followed, followed_events(handlers, contracts, "on"));
-  for (const auto& event : followed) rules->handlers[{event.of->name(), event.ordinal}] = event.key;
+  if (what.declaration.contains("on")) {
+    BV_ASSIGN(const auto handlers, table_in(what.declaration, "on", "this invariant"));
+    BV_ASSIGN(const auto followed, followed_events(handlers, contracts, "on"));
+    for (const auto& event : followed) rules->handlers[{event.of->name(), event.ordinal}] = event.key;
+  }
   BV_ASSIGN(rules->functions, pure_functions::load(what.name, what.rules));
   return sim::invariant{{rules->name, rules->doc}, [rules](const sim::plan& checked) {
                           return std::make_unique<system_checker>(*rules, checked.hosted);

@@ -41,8 +41,9 @@ finding* add_violation(std::vector<finding>& findings, const violation& broken, 
 result<void> write_finding(finding& found, const std::string& folder);
 
 /// Runs a file that write_finding() wrote and a user may have edited, and ignores any other. A violation is added as a
-/// known finding, unless `interrupted` returns true after the run. Errors: the file cannot be read or run.
-result<void> replay_finding(std::vector<finding>& findings, const std::string& file, const domain_list& hosted,
+/// known finding, unless `interrupted` returns true after the run. The run has those of `hosts` with the file's `apps`, or
+/// else the first. Errors: the file cannot be read or run.
+result<void> replay_finding(std::vector<finding>& findings, const std::string& file, const std::vector<domain_list>& hosts,
                             const campaign_options& campaign, const std::function<bool()>& interrupted);
 
 /// Runs a new finding's scenario to set `reproduced`. If it fails, shrinks it until `stops` returns true, and replaces

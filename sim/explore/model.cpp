@@ -3,7 +3,8 @@
 //   policy.json       "policy": {STATE: {ACTION: [value, visits]}}
 //   model-HASH.json   "subject", "runs", "policy" as above, "coverage": [feature, runs, ...],
 //                     "bandit": {ARM: [novelty, CPU seconds]}, "traits": {TRAIT: weight},
-//                     "corpus": [{"scenario", "cpu_seconds", "picks", "firsts": [feature, nanoseconds, ...]}]
+//                     "corpus": [{"scenario", "cpu_seconds", "picks", "firsts": [feature, nanoseconds, ...]}],
+//                     and optionally "workloads" like "corpus"
 #include "sim/explore/model.hpp"
 
 #include <unistd.h>
@@ -112,6 +113,8 @@ void decode_model(const json::value& root, search_model& model) {
   for (const auto& trait : root.at("traits").as_object())
     model.rater.weights[std::string(trait.key())] = trait.value().to_number<double>();
   for (const auto& saved : root.at("corpus").as_array()) model.plans.restore(decode_entry(saved));
+  if (const auto* const workloads = root.as_object().if_contains("workloads"))
+    for (const auto& saved : workloads->as_array()) model.workloads.restore(decode_entry(saved));
 }
 
 }  // namespace
@@ -126,12 +129,13 @@ result<search_model> load_model(const std::string& folder, const std::string& su
 }
 
 result<void> save_model(const std::string& folder, const std::string& subject, const search_model& model) {
-  json::array counts, entries;
+  json::array counts, entries, workloads;
   for (const auto& [feature, runs] : model.covered.counts()) {
     counts.emplace_back(feature);
     counts.emplace_back(runs);
   }
   for (const auto& entry : model.plans.entries()) entries.emplace_back(encode_entry(entry));
+  for (const auto& entry : model.workloads.entries()) workloads.emplace_back(encode_entry(entry));
   json::object arms, traits;
   for (const auto& [trait, weight] : model.rater.weights) traits[trait] = weight;
   for (std::size_t arm = 0; arm < arm_count; ++arm)
@@ -142,6 +146,7 @@ result<void> save_model(const std::string& folder, const std::string& subject, c
                           {"bandit", std::move(arms)},
                           {"traits", std::move(traits)},
                           {"corpus", std::move(entries)},
+                          {"workloads", std::move(workloads)},
                           {"coverage", std::move(counts)},
                           {"policy", encode_policy(model.faults)}};
   BV_TRY(replace_file(model_path(folder, subject), json::serialize(root)));

@@ -15,7 +15,8 @@ namespace bv::sim::explorer {
 struct search_model {
   std::uint64_t runs = 0;
   coverage covered;
-  corpus plans;
+  corpus plans;      ///< large ones
+  corpus workloads;  ///< small worlds with generated requests
   bandit changes;
   plan_rater rater;
   policy faults;          ///< by whole abstract states

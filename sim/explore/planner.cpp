@@ -9,15 +9,14 @@
 namespace bv::sim::explorer {
 namespace {
 
-/// Short enough to type.
-constexpr std::uint64_t plan_seed_max = 999'999'999;
 /// The corpus starts with new plans only.
 constexpr std::uint64_t first_draws = 16;
 /// Only a new plan has another topology and workload, so a bad model must not be able to prevent new plans.
 constexpr double draw_share_min = 0.5;
 constexpr std::size_t rated_candidates = 5;
-
-std::uint64_t draw_plan_seed(runtime::random_source& random) { return 1 + random.below(plan_seed_max); }
+constexpr double large_share = 0.25;
+/// What a large plan counts as until its run has ended, so that parallel jobs do not all start one.
+constexpr double large_cost_expected = 0.3;
 
 }  // namespace
 
@@ -29,12 +28,13 @@ result<strategy> strategy_named(std::string_view name) {
 }
 
 result<planner> planner::create(strategy method, const domain_list& hosted, const std::vector<std::string>& domains,
-                                const std::optional<scenario>& workload) {
+                                const std::optional<scenario>& workload, const std::vector<domain_list>& subsets) {
   planner made;
   made.method_ = method;
   made.hosted_ = hosted;
   if (method != strategy::storms) {
-    BV_ASSIGN(made.plans_, search_space::create(hosted, domains, workload));
+    BV_ASSIGN(made.plans_, search_space::create(hosted, domains, workload, subsets));
+    if (method != strategy::rl) made.small_.emplace(*made.plans_, method != strategy::random);
     return made;
   }
   std::vector<std::string_view> storm_names;
@@ -50,10 +50,11 @@ result<planner> planner::create(strategy method, const domain_list& hosted, cons
 }
 
 trial planner::draw_rated(const search_model& model, std::size_t arm, runtime::random_source& random) const {
+  const auto* const workload = small_ ? small_->recent_workload() : nullptr;
   std::vector<plan> candidates(rated_candidates);
   for (auto& candidate : candidates) {
     const auto seed = draw_plan_seed(random);
-    candidate = arm == policy_arm ? plans_->draw_for_policy(seed) : plans_->draw(seed);
+    candidate = arm == policy_arm ? plans_->draw_for_policy(seed, workload) : plans_->draw(seed, workload);
   }
   trial chosen{.what = model.rater.choose(std::move(candidates), random), .arm = arm, .guided = arm == policy_arm};
   chosen.traits = traits_of(chosen.what);
@@ -61,17 +62,35 @@ trial planner::draw_rated(const search_model& model, std::size_t arm, runtime::r
 }
 
 trial planner::next(search_model& model, runtime::random_source& random) {
+  const auto large_cost = large_cost_ + large_cost_expected;
+  if (small_ && large_cost > large_share * (large_cost + small_cost_)) return small_->next(model, random);
+  large_cost_ = large_cost;
+  return next_large(model, random);
+}
+
+void planner::learn(const trial& chosen, const trial_result& outcome, const std::vector<sighting>& firsts,
+                    search_model& model, runtime::random_source& random) {
+  if (!chosen.is_small) {
+    large_cost_ += outcome.cost - large_cost_expected;
+    return;
+  }
+  small_cost_ += outcome.cost;
+  small_->learn(chosen, outcome, firsts, model, random);
+}
+
+trial planner::next_large(search_model& model, runtime::random_source& random) {
+  const auto* const workload = small_ ? small_->recent_workload() : nullptr;
   const auto seed = draw_plan_seed(random);
   if (!plans_) return {.what = sim::draw(storms_[storms_run_++ % storms_.size()], seed), .observed = false};
-  if (method_ == strategy::rl) return {.what = plans_->draw_for_policy(seed), .guided = true};
+  if (method_ == strategy::rl) return {.what = plans_->draw_for_policy(seed, workload), .guided = true};
   // Everything is novel at first, which says nothing about an arm.
-  if (method_ == strategy::random || model.runs < first_draws) return {.what = plans_->draw(seed)};
+  if (method_ == strategy::random || model.runs < first_draws) return {.what = plans_->draw(seed, workload)};
 
   const bool learns = method_ == strategy::bandit;
   std::size_t arm = learns && random.below(2) == 0 ? policy_arm : draw_arm;
   if (random.fraction() >= draw_share_min) arm = learns ? model.changes.choose(random) : random.below(policy_arm);
   const auto branch = arm >= draw_arm ? std::nullopt : model.plans.pick(model.covered, hosted_, random);
-  if (!branch) return learns ? draw_rated(model, std::max(arm, draw_arm), random) : trial{.what = plans_->draw(seed)};
+  if (!branch) return learns ? draw_rated(model, std::max(arm, draw_arm), random) : trial{.what = plans_->draw(seed, workload)};
   trial chosen{.what = plans_->mutate(*branch->parent, static_cast<plan_change>(arm), branch->moment, seed)};
   if (learns) chosen.arm = arm;
   return chosen;

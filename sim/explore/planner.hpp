@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "sim/explore/small_worlds.hpp"
 #include "sim/explore/space/search_space.hpp"
 #include "sim/explore/trial.hpp"
 
@@ -14,10 +15,10 @@ namespace bv::sim::explorer {
 
 enum class strategy : std::uint8_t {
   storms,  ///< seeds of the shipped storm scenarios
-  random,  ///< independent plans of the search space
-  corpus,  ///< changes to plans of the corpus, all equally likely
-  bandit,  ///< the same, with changes chosen by the bandit and new plans by the rater
-  rl       ///< random plans whose faults the policy chooses during the run
+  random,  ///< independent small worlds with their enumerated faults, and independent large plans
+  corpus,  ///< the same, but it also extends workloads and changes large plans that have reached something new
+  bandit,  ///< the same, with changes chosen by the bandit and new large plans by the rater
+  rl       ///< only random large plans, whose faults the policy chooses during the run
 };
 /// In the order of `strategy`.
 inline constexpr std::array<std::string_view, 5> strategy_names{"storms", "random", "corpus", "bandit", "rl"};
@@ -33,9 +34,14 @@ class planner {
  public:
   /// Errors: those of search_space::create(); `bad_strategy` if `storms` does not apply.
   static result<planner> create(strategy method, const domain_list& hosted, const std::vector<std::string>& domains,
-                                const std::optional<scenario>& workload);
+                                const std::optional<scenario>& workload, const std::vector<domain_list>& subsets = {});
 
+  /// A small world, or a large plan if those have had less than their share of the cost.
   trial next(search_model& model, runtime::random_source& random);
+  trial next_large(search_model& model, runtime::random_source& random);
+  /// Takes in the result of a trial from next(). `firsts` are the features that no earlier run has reached.
+  void learn(const trial& chosen, const trial_result& outcome, const std::vector<sighting>& firsts, search_model& model,
+             runtime::random_source& random);
 
   /// Nothing for `storms`.
   [[nodiscard]] const std::optional<search_space>& plans() const { return plans_; }
@@ -48,6 +54,8 @@ class planner {
   strategy method_ = strategy::random;
   domain_list hosted_;
   std::optional<search_space> plans_;
+  std::optional<small_worlds> small_;  ///< nothing if the strategy has none
+  double small_cost_ = 0, large_cost_ = 0;
   std::vector<scenario> storms_;
   std::size_t storms_run_ = 0;
 };

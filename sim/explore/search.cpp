@@ -39,11 +39,12 @@ class search_loop {
   explicit search_loop(const search_options& options) : options_(options), campaign_(options.campaign) {}
 
   result<search_summary> run() {
-    BV_ASSIGN(auto plans, planner::create(options_.method, options_.hosted, options_.domains, options_.workload));
+    BV_ASSIGN(auto plans, planner::create(options_.method, options_.hosted, options_.domains, options_.workload, options_.subsets));
     BV_TRY(open_state(plans));
     run_trials(plans);
     keep_error(save());
     if (first_invalid_ && summary_.invalid_plans == summary_.runs) return failure(*first_invalid_);
+    if (plans.plans()) summary_.untested = find_untested(plans.plans()->domains(), usage_);
     summary_.problem = problem_;
     if (problem_) summary_.warnings.push_back(bv::describe(*problem_));
     update_summary();
@@ -86,7 +87,7 @@ class search_loop {
 
   void run_trials(planner& plans) {
     // A search that continues with the same seed must not repeat the plans of the last one.
-    runtime::random_source random(runtime::derive_seed(options_.seed, std::to_string(model_.runs)));
+    random_ = runtime::random_source(runtime::derive_seed(options_.seed, std::to_string(model_.runs)));
     // The children inherit ICU's tables, which take tens of milliseconds to load.
     static_cast<void>(common::words_to_find("a"));
     const run_folder folder(options_.campaign.folder);  // a child that dies does not remove its own
@@ -107,7 +108,7 @@ class search_loop {
       if (replayed < earlier_files.size())
         replay(earlier_files[replayed++]);
       else if (workers.size() < campaign_.at_once && within_limits(workers.size()))
-        keep_error(start(plans.next(model_, random), workers));
+        keep_error(start(plans, workers));
       else if (workers.size() > 0)
         workers.wait_for(progress_interval_ms);
       else
@@ -118,8 +119,10 @@ class search_loop {
   [[nodiscard]] bool is_interrupted() const { return options_.interrupted && options_.interrupted(); }
 
   void replay(const std::string& file) {
+    auto hosts = options_.subsets;
+    hosts.insert(hosts.begin(), options_.hosted);
     const auto outcome =
-        replay_finding(summary_.findings, file, options_.hosted, campaign_, [this] { return is_interrupted(); });
+        replay_finding(summary_.findings, file, hosts, campaign_, [this] { return is_interrupted(); });
     if (outcome) return;
     const auto why = bv::describe(outcome.error());  // may have a line for each step
     summary_.warnings.push_back(file + " cannot be replayed: " + why.substr(0, why.find('\n')));
@@ -134,22 +137,28 @@ class search_loop {
                             (limits.runs == 0 || started < limits.runs));
   }
 
-  result<void> start(trial next, children& workers) {
+  result<void> start(planner& plans, children& workers) {
+    auto next = plans.next(model_, random_);
+    const auto* const domains = plans.plans() ? &plans.plans()->domains() : nullptr;
     if (campaign_.tier) next.what.where.tier = *campaign_.tier;
     const auto chosen = std::make_shared<trial>(std::move(next));
     return workers.begin(
-        [&](const std::function<void(std::string_view)>& say) { run_trial(*chosen, model_, campaign_, say); },
-        [this, chosen](const child_end& end) { finish(*chosen, end); });
+        [&](const std::function<void(std::string_view)>& say) { run_trial(*chosen, model_, campaign_, say, domains); },
+        [this, chosen, &plans](const child_end& end) { finish(plans, *chosen, end); });
   }
 
-  void finish(trial& chosen, const child_end& end) {
+  void finish(planner& plans, trial& chosen, const child_end& end) {
     children_cpu_seconds_ += end.cpu_seconds;
     // Ctrl-C and service managers signal the children too.
     if (end.signal == SIGINT || end.signal == SIGTERM || end.signal == SIGHUP) return;
     ++summary_.runs;
     const auto outcome = read_trial(std::move(chosen.what), end);
+    summary_.large_runs += chosen.is_small ? 0 : 1;
+    summary_.large_cpu_seconds += chosen.is_small ? 0 : end.cpu_seconds;
+    const auto firsts = outcome.problem ? std::vector<sighting>() : learn(chosen, outcome, end.cpu_seconds);
+    plans.learn(chosen, outcome, firsts, model_, random_);
+    if (getenv("BV_DEBUG")) fprintf(stderr, "DBG %s n%d cpu %.3f cost %.3f clients %zu firsts %zu %s\n", chosen.recipe ? std::string(recipes()[*chosen.recipe].name).c_str() : chosen.is_small ? "base" : "large", outcome.what.where.nodes, end.cpu_seconds, outcome.cost, outcome.what.clients.size(), firsts.size(), outcome.broken ? outcome.broken->invariant.c_str() : "-");
     if (outcome.problem) return count_invalid(*outcome.problem);
-    learn(chosen, outcome, end.cpu_seconds);
     if (!outcome.broken) return;
     auto* const found = add_violation(summary_.findings, *outcome.broken, outcome.what);
     if (found == nullptr) return;
@@ -167,8 +176,10 @@ class search_loop {
     if (summary_.invalid_plans == summary_.runs && summary_.runs >= invalid_first_plans_max) problem_ = first_invalid_;
   }
 
-  void learn(const trial& chosen, const trial_result& outcome, double cpu_seconds) {
+  /// Returns the features that the run was the first to reach.
+  std::vector<sighting> learn(const trial& chosen, const trial_result& outcome, double cpu_seconds) {
     ++model_.runs;
+    for (const auto& [name, count] : outcome.usage) usage_[name] += count;
     for (const auto& name : outcome.probes) ++summary_.probe_runs[name];
     model_.faults.learn(outcome.decisions.steps);
     model_.cluster_faults.learn(outcome.decisions.cluster_steps);
@@ -178,8 +189,9 @@ class search_loop {
     if (!chosen.traits.empty() && !outcome.broken) model_.rater.learn(chosen.traits, gain.novelty, cpu_seconds);
     const bool corpus_is_used =
         options_.method == strategy::corpus || options_.method == strategy::bandit || lock_.has_value();
-    if (corpus_is_used && !gain.firsts.empty())
+    if (corpus_is_used && !chosen.is_small && !gain.firsts.empty())
       model_.plans.add(outcome.what, gain.firsts, cpu_seconds, model_.covered);
+    return gain.firsts;
   }
 
   void update_summary() {
@@ -187,7 +199,7 @@ class search_loop {
     summary_.cpu_seconds = children_cpu_seconds_ + static_cast<double>(std::clock() - cpu_before_) / CLOCKS_PER_SEC;
     summary_.states = model_.covered.states();
     summary_.new_states = summary_.states - earlier_states_;
-    summary_.corpus_size = model_.plans.entries().size();
+    summary_.corpus_size = model_.plans.entries().size() + model_.workloads.entries().size();
   }
 
   /// When there are too many samples, every second one is dropped, and they are taken half as often.
@@ -220,6 +232,8 @@ class search_loop {
   std::optional<storage::folder_lock> lock_;  ///< of the state folder, if one is used
   std::string subject_;                       ///< of the saved model
   search_model model_;
+  runtime::random_source random_{0};
+  usage_counts usage_;  ///< of this search's runs
   search_summary summary_;
   std::optional<error> problem_;  ///< ends the search
   std::optional<error> first_invalid_;

@@ -26,6 +26,8 @@ struct search_summary {
   std::uint64_t seed = 0;
   std::vector<std::string> domains, warnings;
   std::uint64_t runs = 0, invalid_plans = 0;
+  std::uint64_t large_runs = 0;
+  double large_cpu_seconds = 0;  ///< of those runs
   std::uint64_t earlier_runs = 0;  ///< of the saved model
   double seconds = 0;
   double cpu_seconds = 0;  ///< of this process and its children
@@ -34,6 +36,7 @@ struct search_summary {
   std::map<std::string, std::uint64_t> probe_runs;  ///< has every known probe, unless the runs give no feedback
   std::vector<coverage_sample> samples;
   std::vector<finding> findings;  ///< in the order of detection
+  std::vector<untested_part> untested;  ///< set at the end
   std::optional<error> problem;   ///< `file_unwritable` or `no_process`, which ended the search; also a warning
 
   [[nodiscard]] std::vector<std::string> probes(bool reached) const;
@@ -50,6 +53,7 @@ struct search_options {
   domain_list hosted;
   std::vector<std::string> domains;  ///< as for search_space::create()
   std::optional<scenario> workload;  ///< likewise
+  std::vector<domain_list> subsets;  ///< likewise
   strategy method = strategy::random;
   std::uint64_t seed = 1;
   search_limits limits;

@@ -33,18 +33,6 @@ const schema::route* maker_of(const aggregate_contract& type) {
   return any;
 }
 
-/// The id of one of the things of a type, counted from 1. All crowds of
-/// a run agree on it, and so what one of them makes the others can name.
-std::string id_of(const aggregate_contract& type, std::uint64_t number, const plan& in) {
-  for (const auto* book : playbooks_of(in.hosted))
-    if (book->id_of != nullptr)
-      if (auto own = book->id_of(type.name(), number, in); !own.empty()) return own;
-  const auto* const made = maker_of(type);
-  if (made != nullptr && made->entity == entity_source::principal) return person(number);
-  if (made != nullptr && made->entity == entity_source::ean13) return ean13_for(number);
-  return (made == nullptr ? "" : made->prefix) + type.name() + "-" + std::to_string(number);
-}
-
 bool can_be_sent(const schema::command_type& one) { return !one.internal && one.sender != schema::sender::sagas; }
 
 /// Texts in the state that a command has under the same name: a
@@ -103,7 +91,7 @@ class stranger {
         *(chance_.below(2) == 0 ? commands_[next++ % commands_.size()] : commands_[chance_.below(commands_.size())]);
     const bool is_his =
         std::ranges::any_of(command.routes, [](const auto& one) { return one.entity == entity_source::principal; });
-    const auto entity = type_.name() + "/" + id_of(type_, is_his ? person_ : thing, in_.in);
+    const auto entity = type_.name() + "/" + crowd_id(type_, is_his ? person_ : thing, in_.in);
     auto body = make_up_body(
         type_, command, [this](std::string_view field) { return known(field); },
         [this](std::string_view field) { return make_id(field); }, chance_);
@@ -153,7 +141,7 @@ class stranger {
         all.push_back(one.name);
     for (const auto* const type : in_.contracts)
       if (field == type->name() || field == type->name() + "Id" || type == &type_ || refers_to(field, *type))
-        for (std::uint32_t number = 1; number <= of_.entities; ++number) all.push_back(id_of(*type, number, in_.in));
+        for (std::uint32_t number = 1; number <= of_.entities; ++number) all.push_back(crowd_id(*type, number, in_.in));
     return all;
   }
 
@@ -172,6 +160,16 @@ class stranger {
 };
 
 }  // namespace
+
+std::string crowd_id(const aggregate_contract& type, std::uint64_t number, const plan& in) {
+  for (const auto* book : playbooks_of(in.hosted))
+    if (book->id_of != nullptr)
+      if (auto own = book->id_of(type.name(), number, in); !own.empty()) return own;
+  const auto* const made = maker_of(type);
+  if (made != nullptr && made->entity == entity_source::principal) return person(number);
+  if (made != nullptr && made->entity == entity_source::ean13) return ean13_for(number);
+  return (made == nullptr ? "" : made->prefix) + type.name() + "-" + std::to_string(number);
+}
 
 std::vector<client_script> make_crowd(const crowd& of, const crowd_place& in) {
   const auto type = std::ranges::find(in.contracts, of.type, [](const auto* one) { return one->name(); });

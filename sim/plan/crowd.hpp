@@ -32,6 +32,9 @@ struct crowd_place {
   duration over_at = duration::max();  ///< nobody begins anything later: the world must come to rest
 };
 
+/// The ID of an entity of that type, counted from 1. All crowds of a run agree on it, so they can name each other's.
+std::string crowd_id(const schema::aggregate_contract& type, std::uint64_t number, const plan& in);
+
 /// Clients coupon-1, coupon-2 …, in the names of `entities` people, p1, p2 …, and they talk to the nodes
 /// in turn. Which commands there are, whose entity each is for, and what a body may hold, the contract
 /// says; ids in fields are those of the things that the crowds deal with, of what the client has made, or

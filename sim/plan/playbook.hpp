@@ -114,6 +114,8 @@ struct playbook {
   /// The names of the scenarios that the explorer's strategy `storms` runs.
   std::vector<std::string_view> storms = {};
   source_hints hints = {};
+  /// Time limits that no timer shows, such as that of a simulated service. The explorer's outages outlast each.
+  std::vector<duration> timeouts = {};
 };
 
 /// Of the domains that have one.

@@ -16,7 +16,7 @@ namespace {
 result<run_outcome> run_plan_once(const plan& what, const run_options& options) {
   runner one(what, options);
   BV_ASSIGN(const bool begun, one.begin());
-  if (begun) one.advance_to(one.chaos_ends());
+  if (begun) one.run_chaos_phase();
   auto outcome = one.end();
   BV_TRY(one.policy_status());
   return outcome;

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <set>
 #include <string>
 #include <vector>
@@ -12,6 +13,7 @@
 
 namespace bv::sim {
 
+class client_source;
 class fault_policy;
 
 struct run_options {
@@ -19,6 +21,9 @@ struct run_options {
   std::string folder;              ///< for tier rocks: an empty folder that it may fill
   bool feedback = false;           ///< whether to fill run_outcome::feedback; the hash is the same either way
   fault_policy* policy = nullptr;  ///< may add faults (feedback/fault_policy.hpp); must outlive the run
+  client_source* clients = nullptr;  ///< may add clients (feedback/client_source.hpp); likewise
+  /// Gets all observations after the checks, and the time at which the scenario started. May be empty.
+  std::function<void(const observations&, timestamp began)> on_judged = {};
 };
 
 /// How a run ended.

@@ -10,6 +10,7 @@
 #include "sim/plan/scenario/check_mistakes.hpp"
 #include "sim/plan/scenario/recorded_tables.hpp"
 #include "sim/region/region_pair.hpp"
+#include "sim/run/feedback/client_source.hpp"
 
 namespace bv::sim {
 namespace {
@@ -39,6 +40,8 @@ duration linger_time(const plan& what) {
 
 runner::runner(const plan& what, const run_options& options)
     : what_(what),
+      client_source_(options.clients),
+      on_judged_(options.on_judged),
       outcome_{.what_happened = trace(options.tracing)},
       contracts_(hosted_contracts(what.hosted)),
       world_(what, outcome_.what_happened, options.folder,
@@ -104,9 +107,10 @@ void runner::committed(observed_record record) {
   history_.on_record(record);
   faults_.on_record(record);
   if (observer_) observer_->on_record(record);
-  if (on_record) {
-    const probe_scope muted(nullptr);  // it may replay events, and only some runs of a plan have it
-    on_record(record);
+  if (on_record || client_source_ != nullptr) {
+    const probe_scope muted(nullptr);  // they may replay events, and only some runs of a plan have them
+    if (on_record) on_record(record);
+    if (client_source_ != nullptr) client_source_->on_record(record);
   }
   if (observed_) return;
   for (const auto& one : checkers_) one->on_record(record, outcome_.violations);
@@ -155,6 +159,27 @@ void runner::advance_to(timestamp limit) {
   if (skips) world_.skip_idle_phase(limit);
   static_cast<void>(advance_until(limit, [] { return false; }));
   if (skips) world_.skip_idle_phase({});
+}
+
+void runner::run_chaos_phase() {
+  if (client_source_ == nullptr) return advance_to(chaos_ends());
+  const bool skips = what_.time.skip_idle && what_.time.skip_idle_eagerly && chaos_ends() - now() > eager_unskipped_phase_max;
+  if (skips) world_.skip_idle_phase(worlds_end);
+  while (client_source_is_active_ && !runaway_ && (observer_ ? observer_->step(worlds_end) : world_.step(worlds_end)))
+    sample();
+  static_cast<void>(advance_until(std::max(now(), chaos_ends()), [] { return false; }));
+  world_.skip_idle_phase({});
+}
+
+void runner::ask_client_source(duration time) {
+  client_source_is_active_ = true;
+  world_.time().at(began_ + time, [this, time] {
+    const probe_scope muted(nullptr);
+    const auto decided = client_source_->decide(began_, time);
+    for (const auto& script : decided.clients) start_client(script);
+    client_source_is_active_ = false;
+    if (decided.next) ask_client_source(*decided.next);
+  });
 }
 
 bool runner::expects_running(const entity_key& saga) const {
@@ -231,6 +256,7 @@ void runner::let_loose() {
             book->make_workload ? book->make_workload({what_, world_, outcome_.what_happened, breach}) : nullptr)
       workloads_.emplace_back(std::move(load))->start();
   for (const auto& node : world_.nodes()) outcome_.journal_writes.push_back(node->disk().writes());
+  if (client_source_ != nullptr) ask_client_source(client_source_->first_decision());
   faults_.arm();
   if (observer_) observer_->begin();
   if (regions_) regions_->inject_crashes_until(chaos_ends());
@@ -255,10 +281,12 @@ bool runner::settle() {
 }
 
 void runner::send_by_hand(const ask_step& step) {
-  auto made = client::make(
-      {.name = "operator-" + std::to_string(clients_.size()), .user = {}, .steps = {step}, .is_operator = true},
-      clients_world());
-  if (!made) return broken("settles", describe(made.error()));  // prepare() has tried it
+  start_client({.name = "operator-" + std::to_string(clients_.size()), .user = {}, .steps = {step}, .is_operator = true});
+}
+
+void runner::start_client(const client_script& script) {
+  auto made = client::make(script, clients_world());
+  if (!made) return broken("settles", describe(made.error()));  // prepare() or the client source has tried it
   clients_.push_back(*std::move(made));
   clients_.back()->start();
 }
@@ -299,6 +327,7 @@ run_outcome runner::end() {
     stop_all();
   }
   judge();
+  if (on_judged_) on_judged_(seen_, began_);
   return std::move(outcome_);
 }
 

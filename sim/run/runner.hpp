@@ -35,6 +35,8 @@ class runner {
   /// Lets time pass until something is so, at most until `limit`. Whether it is so.
   bool advance_until(timestamp limit, const std::function<bool()>& done);
   void advance_to(timestamp limit);
+  /// Until chaos_ends(), or until the last decision of the options' client source if that is later.
+  void run_chaos_phase();
   /// One more fault, now.
   void strike(const fault& one) {
     struck_ = true;
@@ -90,6 +92,8 @@ class runner {
   void stop_all();
   void judge();
   void committed(observed_record record);
+  void start_client(const client_script& script);
+  void ask_client_source(duration time);
   void send_by_hand(const ask_step& step);
   void sample();
   [[nodiscard]] bool expects_running(const entity_key& saga) const;
@@ -106,6 +110,8 @@ class runner {
   }
 
   const plan& what_;
+  client_source* const client_source_;
+  const decltype(run_options::on_judged) on_judged_;
   run_outcome outcome_;
   const std::vector<const schema::aggregate_contract*> contracts_;
   std::shared_ptr<region_pair> regions_;  ///< null without regions; outlives the nodes
@@ -125,6 +131,7 @@ class runner {
   std::uint64_t next_sample_ = 0;
   std::size_t told_ = 0;  ///< violations that are in the trace
   bool loose_ = false, runaway_ = false, struck_ = false;
+  bool client_source_is_active_ = false;
   bool restless_ = false;  ///< it has not come to rest in time
   bool observed_ = false;  ///< what is committed from here on is judged by nobody
 };

@@ -31,9 +31,22 @@ void replayed_system::add(const entity_key& entity, const observed_event& event)
   auto& run = runs_[std::string(entity.id())];
   if (std::holds_alternative<sagas::run::restarted>(decoded)) run = {run.facts};
   fold(run.facts, decoded);  // sagas_end reports what is wrong with the event
+  if (const auto* started = std::get_if<sagas::run::started>(&decoded))
+    run.parent = started->follower ? started->follower->saga : started->parent.value_or("");
+  if (const auto* planned = std::get_if<sagas::run::step_planned>(&decoded)) run.source = planned->plan.source;
   if (const auto* returned = std::get_if<sagas::run::returned>(&decoded)) run.output = returned->output;
   if (const auto* began = std::get_if<sagas::run::compensation_began>(&decoded)) run.fault = began->fault;
   if (const auto* parked = std::get_if<sagas::run::parked>(&decoded)) run.fault = parked->fault;
+}
+
+bool replayed_system::may_compensate(std::string_view id) const {
+  auto run = runs_.find(id);
+  if (run == runs_.end() || run->second.facts.status != sagas::run::status::running) return false;
+  for (std::size_t depth = 0; run != runs_.end() && depth < runs_.size(); run = runs_.find(run->second.parent), ++depth) {
+    const auto& facts = run->second.facts;
+    if (facts.point_of_no_return_passed || facts.status == sagas::run::status::compensating) return false;
+  }
+  return true;
 }
 
 std::vector<const observed_record*> in_causal_order(const std::vector<observed_record>& records) {

@@ -35,6 +35,8 @@ struct replayed_run {
   saga_facts facts;
   std::string output = {};       ///< of a workflow, as JSON
   sagas::run::fault fault = {};  ///< why it compensates, or is parked
+  std::string parent = {};
+  std::string source = {};  ///< the file and line of a workflow's current step
 };
 
 /// The entities and saga runs of one tenant, according to the events that it is given.
@@ -52,6 +54,8 @@ class replayed_system {
   [[nodiscard]] entities_by_id& entities(const runtime::aggregate_type& type) { return entities_[&type]; }
   /// By ID.
   [[nodiscard]] const std::map<std::string, replayed_run, std::less<>>& runs() const { return runs_; }
+  /// Whether the run is running, and neither it nor a run that started it has passed its point of no return.
+  [[nodiscard]] bool may_compensate(std::string_view run) const;
 
  private:
   std::map<std::string_view, const runtime::aggregate_type*> types_;

@@ -4,6 +4,7 @@
 #include <string>
 #include <utility>
 
+#include "sagas/engine/apps/app_choice.hpp"
 #include "sagas/engine/definition.hpp"
 #include "sim/plan/contract_names.hpp"
 #include "sim/plan/crowd.hpp"
@@ -20,35 +21,32 @@ constexpr std::size_t plan_clients_max = 150;
 /// Of more aggregate types or sagas, a plan has about this many.
 constexpr std::size_t kinds_per_plan = 3;
 constexpr duration crowd_time_max = 20min;
+/// A small world has the smallest of so many draws of its declared workload.
+constexpr int small_workload_draws = 4;
+/// A large plan takes the requests of a small world up to this time.
+constexpr duration borrowed_time_max = 40s;
 
 std::uint32_t share_percent(std::size_t kinds) {
   return static_cast<std::uint32_t>(std::min<std::size_t>(85, 100 * kinds_per_plan / std::max<std::size_t>(kinds, 1)));
 }
 
-plan draw_declared(const std::vector<weighted_workload>& workloads, chooser& random) {
-  std::vector<const scenario*> options;
-  for (const auto& workload : workloads) options.insert(options.end(), workload.weight, &workload.tables);
+plan draw_declared(const inventory& domains, bool small, chooser& random) {
+  std::vector<const weighted_workload*> options;
+  for (const auto& workload : domains.workloads) options.insert(options.end(), workload.weight, &workload);
   const auto* const chosen = random.element(options);
-  auto drawn = draw(*chosen, random.seed());
+  auto drawn = draw(chosen->tables, random.seed());
+  for (int round = 1; small && round < small_workload_draws; ++round)
+    if (auto other = draw(chosen->tables, random.seed()); other.clients.size() < drawn.clients.size())
+      drawn = std::move(other);
+  drawn.hosted = small && chosen->small_hosted ? chosen->small_hosted : domains.hosted;
   drawn.faults.clear();
   drawn.clocks.clear();
   drawn.expectations.clear();
-  drawn.call_expectations.clear();
   drawn.invariants.clear();
   for (auto& client : drawn.clients)
     for (auto& step : client.steps)
       if (auto* await = std::get_if<await_step>(&step)) await->required = false;
   return drawn;
-}
-
-/// The roles of the users of an aggregate that is defined in Lua: each granted role, besides those of every user.
-std::vector<std::string> role_choices(const schema::aggregate_contract& type) {
-  std::vector<std::string> choices;
-  if (!type.state().home().starts_with("protocols/schema/dev/")) return choices;
-  for (const auto& grant : type.grants())
-    choices.push_back(grant.role == "anybody" || grant.role == "customer" ? "anybody customer"
-                                                                          : "anybody customer " + grant.role);
-  return choices;
 }
 
 void add_crowd(plan& target, const inventory& domains, const schema::aggregate_contract& type, crowd shape,
@@ -58,12 +56,11 @@ void add_crowd(plan& target, const inventory& domains, const schema::aggregate_c
   shape.commands_max = random.one_of<std::uint32_t>({6, 12, 24});
   const bool needs_operator =
       std::ranges::count(type.commands(), schema::sender::operators, &schema::command_type::sender) > 0;
-  const auto roles = role_choices(type);
   const crowd_place where{
       .contracts = domains.contracts, .in = target, .seed = random.seed(), .over_at = crowd_time_max};
   for (auto& client : make_crowd(shape, where)) {
     client.is_operator = needs_operator && random.percent(50);
-    if (!roles.empty()) client.roles = roles[target.clients.size() % roles.size()];
+    client.roles = roles_for(type, domains.hints, random);
     target.clients.push_back(std::move(client));
   }
   if (type.deletable() && random.percent(30)) target.ends = {.type = {}, .way_back = 2s, .rest = 500ms};
@@ -124,7 +121,7 @@ void add_generated_clients(plan& target, const inventory& domains, chooser& rand
   shape.duplicate_percent = random.one_of<std::uint32_t>({0, 20, 50});
   shape.follows_references = true;
   const auto clients_before = target.clients.size();
-  while (target.clients.size() == clients_before) {  // each round adds some with a probability of at least 1 %
+  for (int round = 0; round < 100 && target.clients.size() == clients_before; ++round) {
     for (const auto* type : domains.crowd_types)
       if (random.percent(std::max(1U, share_percent(domains.crowd_types.size()))))
         add_crowd(target, domains, *type, shape, random);
@@ -139,14 +136,20 @@ void add_services(plan& target, const inventory& domains, chooser& random) {
     auto declared = draw(*domains.service_tables, random.seed());
     target.responses = std::move(declared.responses);
     target.saga_options = declared.saga_options;
+    target.call_expectations = std::move(declared.call_expectations);
+    for (auto& expected : target.call_expectations) expected.min = 0;  // a fault may prevent any call
   }
-  for (const auto name : service_names(domains.hosted))
+  for (const auto& name : domains.undeclared_services)
+    target.responses.push_back({.service = name, .body = R"({"id": ")" + name + R"(-{n}"})", .status = 200});
+  for (const auto name : service_names(target.hosted))
     if (std::ranges::count(target.responses, name, &service_response::service) == 0)
       target.responses.emplace_back().service = name;
 }
 
 /// A command with a generated ID or a kept value belongs to the client that has it in its script.
-bool is_repeatable(const ask_step& ask, const inventory& domains) {
+/// Nor may any be repeated if the user has counted the calls that the script causes.
+bool is_repeatable(const ask_step& ask, const plan& source, const inventory& domains) {
+  if (!source.call_expectations.empty()) return false;
   const auto entity = find_entity(ask.entity, domains.contracts);
   const auto* const command = entity ? entity->type->find_command(ask.command) : nullptr;
   return command != nullptr && ask.body.find("\"{") == std::string::npos &&
@@ -178,14 +181,36 @@ client_script& add_client_like(std::vector<client_script>& group, const plan& ta
 
 }  // namespace
 
-plan draw_workload(const inventory& domains, chooser& random) {
+std::string roles_for(const schema::aggregate_contract& type, const source_hints& hints, chooser& random) {
+  if (!type.state().home().starts_with("protocols/schema/dev/")) return {};
+  std::vector<std::string> roles(hints.roles.begin(), hints.roles.end());
+  for (const auto& grant : type.grants()) roles.push_back(grant.role);
+  if (roles.empty()) return {};
+  roles.emplace_back("customer");
+  const auto& role = random.element(roles);
+  return role == "anybody" || role == "customer" ? "anybody customer" : "anybody customer " + role;
+}
+
+plan draw_scripted_workload(const inventory& domains, bool small, chooser& random) {
   plan drawn;
-  if (!domains.workloads.empty()) drawn = draw_declared(domains.workloads, random);
   drawn.hosted = domains.hosted;
+  if (!domains.workloads.empty()) drawn = draw_declared(domains, small, random);
   drawn.strict = true;
-  add_generated_clients(drawn, domains, random);
   add_services(drawn, domains, random);
   return drawn;
+}
+
+plan draw_workload(const inventory& domains, const plan* borrowed, chooser& random) {
+  auto drawn = draw_scripted_workload(domains, false, random);
+  if (borrowed != nullptr && random.percent(70))
+    std::ranges::copy_if(borrowed->clients, std::back_inserter(drawn.clients),
+                         [](const client_script& client) { return client.start <= borrowed_time_max; });
+  if (borrowed == nullptr || drawn.clients.empty()) add_generated_clients(drawn, domains, random);
+  return drawn;
+}
+
+bool calls_primary_service(const plan& source, const inventory& domains) {
+  return domains.built_in && app_choice_of(*source.hosted).calls_primary_service;
 }
 
 bool add_client_group(plan& target, const inventory& domains, duration start, chooser& random) {
@@ -203,7 +228,7 @@ bool add_client_group(plan& target, const inventory& domains, duration start, ch
     auto& client = add_client_like(group, target, *sender);
     client.start = start + random.time(0s, spread);
     client.node = random.node(target.where.nodes);
-    if (random.percent(write_percent) && is_repeatable(*ask, domains))
+    if (random.percent(write_percent) && is_repeatable(*ask, target, domains))
       client.steps.emplace_back(ask_step{ask->entity, ask->command, ask->body, ask->copies, true});
     client.steps.emplace_back(view_step{.entity = ask->entity, .stale = random.percent(20)});
   }
@@ -213,7 +238,7 @@ bool add_client_group(plan& target, const inventory& domains, duration start, ch
 
 bool add_polling_clients(plan& target, const inventory& domains, duration start, duration length, chooser& random) {
   auto commands = scripted_commands(target);
-  std::erase_if(commands, [&](const scripted_command& command) { return !is_repeatable(*command.ask, domains); });
+  std::erase_if(commands, [&](const scripted_command& command) { return !is_repeatable(*command.ask, target, domains); });
   if (commands.empty() || target.clients.size() >= plan_clients_max) return false;
   const auto [sender, ask] = random.element(commands);
   const auto writer_node = random.node(target.where.nodes);

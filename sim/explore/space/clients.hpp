@@ -8,8 +8,15 @@
 
 namespace bv::sim::space {
 
-/// A plan with props, clients and services, but without faults and expectations.
-plan draw_workload(const inventory& domains, chooser& random);
+/// A plan with the services and a declared workload, if there is one. It has no faults, and expects no states.
+plan draw_scripted_workload(const inventory& domains, bool small, chooser& random);
+/// The same with generated clients. If `borrowed` is not null, they are usually those of that plan.
+plan draw_workload(const inventory& domains, const plan* borrowed, chooser& random);
+
+/// The roles of a user of an aggregate that is defined in Lua: those of every user, and one that the domain knows.
+std::string roles_for(const schema::aggregate_contract& type, const source_hints& hints, chooser& random);
+
+bool calls_primary_service(const plan& source, const inventory& domains);
 
 /// Adds short-lived clients on all nodes, which start together at `start`. They repeat commands of the plan's clients
 /// under new command IDs, and read the same entities. False if the plan has no commands, or too many clients.

@@ -109,10 +109,24 @@ void draw_topology(plan& target, bool simple, chooser& random) {
     where.tier = random.percent(5) ? storage_tier::rocks : storage_tier::memory;
   else if (may_grow && random.percent(20))
     draw_growing_cluster(where, random);
-  else if (may_grow && target.ends == short_log{} && random.percent(20))
+  else if (may_grow && target.ends == short_log{} && target.call_expectations.empty() && random.percent(20))
     draw_regions(where, random);
   else
     draw_cluster(where, random);
+  for (auto& client : target.clients) client.node = random.node(where.nodes);
+}
+
+void draw_small_topology(plan& target, const inventory& domains, chooser& random) {
+  auto& where = target.where;
+  where = {};
+  where.shards = random.one_of<std::uint16_t>({1, 1, 2, 4});
+  // A cluster shows no further bug of a user's domain, and large plans have clusters too.
+  if (!domains.built_in || domains.generates_requests() || random.percent(50)) return;
+  where.nodes = where.replicas = 3;
+  where.shards = random.one_of<std::uint16_t>({1, 1, 2});
+  if (!has_coded_clients(target) && target.ends == short_log{} && target.call_expectations.empty() && random.percent(20))
+    draw_regions(where, random);
+  where.regions.crash_percent = 0;
   for (auto& client : target.clients) client.node = random.node(where.nodes);
 }
 

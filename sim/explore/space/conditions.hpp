@@ -1,6 +1,7 @@
 #pragma once
 
 #include "sim/explore/space/chooser.hpp"
+#include "sim/explore/space/inventory.hpp"
 #include "sim/plan/plan.hpp"
 
 namespace bv::sim::space {
@@ -8,6 +9,9 @@ namespace bv::sim::space {
 /// Sets the nodes, shards and regions of a plan that has its workload, and assigns its clients to nodes. If `simple`,
 /// the plan gets neither regions nor nodes that join later.
 void draw_topology(plan& target, bool simple, chooser& random);
+
+/// The same for a small world: one node, three, or two regions.
+void draw_small_topology(plan& target, const inventory& domains, chooser& random);
 
 /// Replaces the limits, latencies, clocks and client timeouts of a plan that has its topology.
 void draw_conditions(plan& target, chooser& random);

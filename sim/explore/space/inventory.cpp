@@ -2,12 +2,10 @@
 
 #include <algorithm>
 #include <chrono>
-#include <set>
 #include <utility>
 
 #include "base/probes/probe.hpp"
 #include "sagas/engine/domain.hpp"
-#include "sim/plan/crowd.hpp"
 #include "sim/plan/playbook.hpp"
 #include "sim/plan/scenario/draw.hpp"
 #include "sim/plan/table_reader.hpp"
@@ -64,31 +62,26 @@ selection select_default(const std::vector<domain>& all) {
   return selected;
 }
 
-/// A large crowd shows which commands have no valid generated body.
 void add_crowd_type(inventory& found, const schema::aggregate_contract& type) {
-  plan empty;
-  empty.hosted = found.hosted;
-  crowd trial;
-  trial.type = type.name();
-  trial.users = 4;
-  trial.entities = 1;
-  trial.commands_max = 200;
-  std::set<std::string> sent;
-  for (const auto& client : make_crowd(trial, {.contracts = found.contracts, .in = empty}))
-    for (const auto& step : client.steps)
-      if (const auto* ask = std::get_if<ask_step>(&step)) sent.insert(ask->command);
+  const auto before = found.commands.size();
   for (const auto& command : type.commands())
-    if (!command.internal && command.sender != schema::sender::sagas && !sent.contains(command.name))
-      found.warnings.push_back("no valid body was found for " + type.name() + "." + command.name +
-                               ": give its fields with a pattern a $Bv.example");
-  if (!sent.empty()) found.crowd_types.push_back(&type);
+    if (!command.internal && command.sender != schema::sender::sagas && command.signal_seconds == 0)
+      found.commands.emplace_back(&type, &command);
+  if (found.commands.size() > before) found.crowd_types.push_back(&type);
 }
 
-/// A reaction may be the only valid source of a saga's input, so the sagas of a domain with reactions are left to them.
+bool is_started_by_code(const inventory& found, const sagas::definition& saga) {
+  const auto schedules_it = [&](const domain& other) {
+    return std::ranges::count(other.schedules, saga.name, &sagas::schedule::declaration::saga) > 0;
+  };
+  return found.hints.started_sagas.contains(saga.name) || std::ranges::any_of(*found.hosted, schedules_it);
+}
+
+/// A reaction, a schedule or a parent may be the only valid source of a saga's input, so such sagas are left to them.
 void add_started_sagas(inventory& found, const domain& source) {
-  if (!source.reactions.empty()) return;
   for (const auto& saga : source.definitions) {
-    if (saga.dormant || !saga.input_from_json) continue;
+    if (found.find_saga(saga.name) != &saga || !saga.input_from_json) continue;
+    if (!saga.users_can_start && (!source.reactions.empty() || is_started_by_code(found, saga))) continue;
     if (saga.input_type)
       found.started_sagas.push_back(&saga);
     else
@@ -96,7 +89,16 @@ void add_started_sagas(inventory& found, const domain& source) {
   }
 }
 
-result<void> add_workloads(inventory& found, const domain& source) {
+/// The smallest of `subsets` that has the domain, or null.
+domain_list smallest_host(const domain& source, const std::vector<domain_list>& subsets) {
+  domain_list smallest;
+  for (const auto& subset : subsets)
+    if (std::ranges::count(*subset, source.name, &domain::name) > 0 && (!smallest || subset->size() < smallest->size()))
+      smallest = subset;
+  return smallest;
+}
+
+result<void> add_workloads(inventory& found, const domain& source, const std::vector<domain_list>& subsets) {
   if (!declares_workloads(source)) {
     for (const auto& type : source.aggregates) add_crowd_type(found, type->contract());
     add_started_sagas(found, source);
@@ -105,7 +107,7 @@ result<void> add_workloads(inventory& found, const domain& source) {
   for (const auto& declared : source.playbook->workloads) {
     BV_ASSIGN(auto tables, read_scenario("name = \"workload\"\n" + std::string(declared.tables),
                                          "a workload of " + source.name, found.hosted));
-    found.workloads.push_back({declared.weight, std::move(tables)});
+    found.workloads.push_back({declared.weight, std::move(tables), smallest_host(source, subsets)});
   }
   return {};
 }
@@ -114,6 +116,13 @@ void describe_domain(inventory& found, const domain& source) {
   found.domain_names.push_back(source.name);
   found.built_in = found.built_in && source.choice != nullptr;
   found.has_sagas = found.has_sagas || !source.definitions.empty();
+  for (const auto& type : source.aggregates) found.tested_types.push_back(&type->contract());
+  for (const auto& saga : source.definitions) {
+    const auto is_newer = [&](const sagas::definition& other) {
+      return other.name == saga.name && !other.dormant && other.version > saga.version;
+    };
+    if (!saga.dormant && std::ranges::none_of(source.definitions, is_newer)) found.tested_sagas.push_back(&saga);
+  }
   if (declares_workloads(source)) return;  // their tables set settle_max
   for (const auto& saga : source.definitions)
     if (!saga.function)
@@ -125,12 +134,23 @@ void warn_of_missing_doubles(inventory& found, const std::vector<service_respons
     if (!find_service_double(found.hosted, name) && std::ranges::count(scripted, name, &service_response::service) == 0)
       found.warnings.push_back("the service " + std::string(name) +
                                " responds with an empty body: pass a double to bv::with_invariants()");
+  for (const auto& name : found.hints.services) {
+    if (std::ranges::count(scripted, name, &service_response::service) > 0) continue;
+    found.undeclared_services.push_back(name);
+    found.warnings.push_back("the service " + name +
+                             " responds with a made-up `id` only: give its responses as [[service]] in --workload");
+  }
 }
 
 }  // namespace
 
+const sagas::definition* inventory::find_saga(std::string_view name) const {
+  const auto found = std::ranges::find(tested_sagas, name, &sagas::definition::name);
+  return found == tested_sagas.end() ? nullptr : *found;
+}
+
 result<inventory> take_inventory(const domain_list& hosted, const std::vector<std::string>& domains,
-                                 const std::optional<scenario>& base) {
+                                 const std::optional<scenario>& base, const std::vector<domain_list>& subsets) {
   const auto nothing = failure(error_kind::invalid, "nothing_to_explore",
                                "no selected domain has a command that clients can send or a saga that they can start");
   if (!hosted) return nothing;
@@ -142,13 +162,14 @@ result<inventory> take_inventory(const domain_list& hosted, const std::vector<st
   found.contracts = hosted_contracts(hosted);
   found.probes = declared_probes();
   found.service_tables = base;
+  for (const auto* const book : playbooks_of(hosted)) found.hints.merge(book->hints);
   plan sample;
   if (base) sample = draw(*base, base->seeds.first);
   if (base && (!sample.clients.empty() || !sample.props.empty())) found.workloads.push_back({1, *base});
   const bool workload_is_given = !found.workloads.empty();
   for (const auto* source : selected) {
     describe_domain(found, *source);
-    if (!workload_is_given) BV_TRY(add_workloads(found, *source));
+    if (!workload_is_given) BV_TRY(add_workloads(found, *source, subsets));
   }
   warn_of_missing_doubles(found, sample.responses);
   if (found.workloads.empty() && found.crowd_types.empty() && found.started_sagas.empty()) return nothing;

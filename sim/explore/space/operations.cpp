@@ -163,7 +163,8 @@ std::vector<operation_kind> possible_operations(const plan& source) {
   if (where.nodes > 1) options.insert(options.end(), where.nodes > where.replicas ? 6 : 1, option::members);
   if (source.ends != short_log{}) return options;  // the checks of the others need the whole log
   options.insert(options.end(), 3, option::outage);
-  options.insert(options.end(), 2, option::restore);
+  // A service is not restored, so the calls of a lost run would count too.
+  if (source.call_expectations.empty()) options.insert(options.end(), 2, option::restore);
   if (tolerates_node_loss(where)) options.push_back(option::corruption);
   return options;
 }
@@ -178,6 +179,10 @@ bool is_operation(const fault& candidate) {
 }
 
 bool needs_operations(const topology& where) { return where.has_regions() || where.bootstrap_nodes() < where.nodes; }
+
+bool allows_outages(const plan& source) {
+  return std::ranges::count(possible_operations(source), operation_kind::outage) > 0;
+}
 
 bool add_operation(plan& target, const inventory& domains, duration time, chooser& random) {
   const auto options = possible_operations(target);

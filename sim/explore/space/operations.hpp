@@ -14,6 +14,9 @@ bool is_operation(const fault& candidate);
 /// Whether the plan has nodes that wait to join, or regions. Only operations make use of them.
 bool needs_operations(const topology& where);
 
+/// Whether the plan's checks allow for an outage or a restore.
+bool allows_outages(const plan& source);
+
 /// Adds an operation that begins at `time` or later, or on an event. False if none fits the plan.
 bool add_operation(plan& target, const inventory& domains, duration time, chooser& random);
 

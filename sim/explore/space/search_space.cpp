@@ -8,6 +8,7 @@
 #include "sim/explore/space/faults.hpp"
 #include "sim/explore/space/inventory.hpp"
 #include "sim/explore/space/operations.hpp"
+#include "sim/explore/space/phases.hpp"
 
 namespace bv::sim::space {
 namespace {
@@ -16,17 +17,8 @@ using namespace std::chrono_literals;
 
 /// Beyond this, changes remove faults instead of adding them.
 constexpr std::size_t plan_faults_max = 48;
-/// The chaos phase lasts this long after the last timed fault or client start, so that they have an effect.
-constexpr duration chaos_margin = 3s;
-/// Over a longer time, drift would move the clocks apart by more than any clock fault does.
-constexpr duration drift_time_max = 1h;
 /// A longer workload would take too much CPU time with regions or joining nodes.
 constexpr duration complex_topology_time_max = 1min;
-/// In an outage of one node, no idle time is skipped until the node counts as lost.
-constexpr duration outage_lost_after_max = 30s;
-constexpr std::uint32_t usual_step_calls = 8;
-/// Time for about 16 attempts at the longest retry delay of the built-in sagas.
-constexpr duration slow_retries_time = 1h;
 
 /// When the workload ends. Clients that are code work for as long as the chaos phase lasts.
 duration draw_active_time(const plan& source, chooser& random) {
@@ -83,57 +75,35 @@ void add_late_clients(plan& target, const inventory& domains, fault_source& faul
   add_client_group(target, domains, idle_until + random.log_time(1ms, 10s), random);
 }
 
-void stop_drift_in_long_plans(plan& target) {
-  auto longest = std::max({target.time.chaos, target.time.settle_max, target.time.linger});
-  for (const auto& candidate : target.faults)
-    if (const auto* outage = std::get_if<outage_fault>(&candidate.what)) longest = std::max(longest, outage->lasts);
-  if (longest <= drift_time_max) return;
-  for (auto& setting : target.clocks) setting.drift_ppm = 0;
-  for (auto& candidate : target.faults)
-    if (auto* jump = std::get_if<clock_fault>(&candidate.what)) jump->to.drift_ppm = 0;
-}
-
-void shorten_lost_after(plan& target) {
-  for (const auto& candidate : target.faults) {
-    const auto* outage = std::get_if<outage_fault>(&candidate.what);
-    if (outage != nullptr && outage->target == outage_fault::one_node)
-      target.where.lost_after = std::min(target.where.lost_after, outage_lost_after_max);
-  }
-}
-
-/// After many failures, a saga's attempts are minutes apart. A step still needs several in the settle phase if its shard
-/// admits only some of its calls, or if calls fail at a rate that is a condition of the plan and not a fault.
-void allow_for_slow_retries(plan& target) {
-  const auto is_unreliable = [](const service_response& response) {
-    return response.fail_percent > 0 || response.lost_percent > 0;
-  };
-  if (target.bounds.in_flight_per_shard_max < usual_step_calls || target.network.loss_percent > 0 ||
-      std::ranges::any_of(target.responses, is_unreliable))
-    target.time.settle_max = std::max(target.time.settle_max, slow_retries_time);
-}
-
-/// Restores the conditions that every plan with faults must meet.
-plan completed(plan target) {
-  auto& chaos = target.time.chaos;
-  // Without any fault, the invariant `undisturbed` forbids retries, which small limits can cause. This one sets the
-  // first node's clock to what it is.
-  if (target.faults.empty())
-    target.faults.push_back({at_time({}), 0, clock_fault{target.clocks.empty() ? clock_setting{} : target.clocks[0]}});
-  for (const auto& candidate : target.faults)
-    if (candidate.when.at) chaos = std::max(chaos, *candidate.when.at + chaos_margin);
-  for (const auto& client : target.clients) chaos = std::max(chaos, client.start + chaos_margin);
-  allow_for_slow_retries(target);
-  stop_drift_in_long_plans(target);
-  shorten_lost_after(target);
-  return target;
-}
-
-plan draw_plan(const inventory& domains, std::uint64_t seed, bool independent_faults) {
-  chooser random(seed, "space/plan");
-  auto drawn = draw_workload(domains, random);
+plan named(plan drawn, std::uint64_t seed) {
   drawn.scenario = "explored";
   drawn.seed = seed;
   drawn.link_streams = true;
+  return drawn;
+}
+
+plan draw_small_plan(const inventory& domains, std::uint64_t seed) {
+  chooser random(seed, "space/small");
+  auto drawn = named(draw_scripted_workload(domains, true, random), seed);
+  draw_small_topology(drawn, domains, random);
+  // Until then, the leaders of several shards move to their preferred nodes.
+  if (drawn.where.nodes > 1 && drawn.where.shards > 1)
+    for (auto& client : drawn.clients) client.start += 2500ms;
+  draw_phases(drawn, domains, domains.workloads.empty() ? duration{} : draw_active_time(drawn, random), random);
+  if (drawn.ends == short_log{}) drawn.time.linger = {};
+  if (domains.workloads.empty()) drawn.time.chaos = 1s;
+  // While a service takes its time, other requests meet the saga that waits for it.
+  const auto latency = random.one_of<duration>({0ms, 0ms, 50ms, 700ms});
+  for (auto& response : drawn.responses)
+    if (response.answer_after == span{}) response.answer_after = {latency, latency};
+  if (!random.percent(10)) return drawn;
+  draw_conditions(drawn, random);
+  return completed(std::move(drawn));
+}
+
+plan draw_plan(const inventory& domains, const plan* borrowed, std::uint64_t seed, bool independent_faults) {
+  chooser random(seed, "space/plan");
+  auto drawn = named(draw_workload(domains, borrowed, random), seed);
   // A few plans have production settings and no faults, so that `undisturbed` is checked.
   const bool undisturbed = random.percent(2);
   draw_topology(drawn, undisturbed || draw_active_time(drawn, random) > complex_topology_time_max, random);
@@ -222,14 +192,20 @@ bool apply_change(plan& target, const inventory& domains, plan_change change, du
 namespace bv::sim {
 
 result<search_space> search_space::create(const domain_list& hosted, const std::vector<std::string>& domains,
-                                          const std::optional<scenario>& base) {
-  BV_ASSIGN(auto found, space::take_inventory(hosted, domains, base));
+                                          const std::optional<scenario>& base, const std::vector<domain_list>& subsets) {
+  BV_ASSIGN(auto found, space::take_inventory(hosted, domains, base, subsets));
   return search_space(std::make_shared<const space::inventory>(std::move(found)));
 }
 
-plan search_space::draw(std::uint64_t seed) const { return space::draw_plan(*inventory_, seed, true); }
+plan search_space::draw(std::uint64_t seed, const plan* workload) const {
+  return space::draw_plan(*inventory_, workload, seed, true);
+}
 
-plan search_space::draw_for_policy(std::uint64_t seed) const { return space::draw_plan(*inventory_, seed, false); }
+plan search_space::draw_for_policy(std::uint64_t seed, const plan* workload) const {
+  return space::draw_plan(*inventory_, workload, seed, false);
+}
+
+plan search_space::draw_small(std::uint64_t seed) const { return space::draw_small_plan(*inventory_, seed); }
 
 plan search_space::mutate(const plan& parent, plan_change change, duration moment, std::uint64_t seed) const {
   space::chooser random(seed, "space/change");

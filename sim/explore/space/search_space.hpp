@@ -51,18 +51,22 @@ class search_space {
  public:
   /// `domains` names those that get a workload; all of `hosted` run. Empty means the domains in Lua or outside the
   /// platform if there are any, and otherwise the built-in ones that declare a workload. `base` supplies [[service]]
-  /// tables, and the workload too if it has clients or props. Errors: `domain_unknown`, `nothing_to_explore`.
+  /// tables, and the workload too if it has clients or props. `subsets` are the domains of single applications; a small
+  /// world hosts only the one that has its workload. Errors: `domain_unknown`, `nothing_to_explore`.
   static result<search_space> create(const domain_list& hosted, const std::vector<std::string>& domains = {},
-                                     const std::optional<scenario>& base = {});
+                                     const std::optional<scenario>& base = {}, const std::vector<domain_list>& subsets = {});
 
-  /// A random plan: topology, limits, workload and faults.
-  [[nodiscard]] plan draw(std::uint64_t seed) const;
+  /// A random plan: topology, limits, workload and faults. Its generated clients usually come from `workload`, if any.
+  [[nodiscard]] plan draw(std::uint64_t seed, const plan* workload = nullptr) const;
   /// The same plan without its independent faults, for a policy that chooses others during the run.
-  [[nodiscard]] plan draw_for_policy(std::uint64_t seed) const;
+  [[nodiscard]] plan draw_for_policy(std::uint64_t seed, const plan* workload = nullptr) const;
+  /// A small world without faults. It has a declared workload if there is one, and no generated clients.
+  [[nodiscard]] plan draw_small(std::uint64_t seed) const;
   /// `parent` is a plan of this space, and `moment` counts from the start of its scenario, as `trigger::at` does. A
   /// change that does not apply, such as a removal without a later fault, is replaced by `add_fault`.
   [[nodiscard]] plan mutate(const plan& parent, plan_change change, duration moment, std::uint64_t seed) const;
 
+  [[nodiscard]] const space::inventory& domains() const { return *inventory_; }
   /// The domains that get a workload.
   [[nodiscard]] std::vector<std::string> domain_names() const;
   /// One sentence for each command, saga or service that plans cannot exercise fully, with the remedy.

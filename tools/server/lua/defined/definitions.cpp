@@ -320,7 +320,9 @@ result<std::vector<domain>> definitions::domains(const std::vector<domain>& comp
   shared.playbook = book;
   for (const auto& [name, aggregate] : aggregates_) add_source_hints(book->hints, aggregate.rules);
   for (const auto& [name, versions] : sagas_)
-    for (const auto& [version, what] : versions) add_source_hints(book->hints, what.rules, name);
+    for (const auto& [version, what] : versions)
+      if (const auto* dormant = what.declaration.if_contains("dormant"); !dormant || *dormant != true)
+        add_source_hints(book->hints, what.rules, name);
   for (const auto& [name, what] : views_) {
     BV_ASSIGN(auto one, make_lua_view(what, known));
     shared.views.push_back(std::move(one));

@@ -3,7 +3,9 @@
 
 #include <re2/re2.h>
 
+#include <algorithm>
 #include <string>
+#include <vector>
 
 namespace bv::repl {
 namespace {
@@ -13,17 +15,36 @@ void add_matches(std::set<Value>& found, const re2::RE2& pattern, re2::StringPie
   for (Value value; re2::RE2::FindAndConsume(&text, pattern, &value);) found.insert(value);
 }
 
+/// The lines of a file that call a step method of `run`.
+std::vector<std::string> step_lines_of(const rules_text& rules) {
+  static const re2::RE2 step(R"(\brun:(call|try|all|try_all|race|wait|sleep|sleep_until)\s*[({"'])");
+  std::vector<std::string> found;
+  std::string_view rest = rules.text;
+  for (std::size_t index = 0; index < rules.lines.size() && !rest.empty(); ++index) {
+    const auto line = rest.substr(0, rest.find('\n'));
+    rest.remove_prefix(std::min(rest.size(), line.size() + 1));
+    const auto code = line.substr(0, line.find("--"));
+    if (rules.lines[index] <= 0 || !re2::RE2::PartialMatch(re2::StringPiece(code.data(), code.size()), step)) continue;
+    const auto module = rules.modules.find(index);
+    found.push_back((module == rules.modules.end() ? rules.file : module->second) + ":" +
+                    std::to_string(rules.lines[index]));
+  }
+  return found;
+}
+
 }  // namespace
 
 void add_source_hints(sim::source_hints& hints, const rules_text& rules, std::string_view saga) {
   static const re2::RE2 word(R"(["']([\w.:/-]{1,40})["'])"), compared(R"([^\]\s]\s*[=~]=\s*["']([\w.:/-]{1,40})["'])"),
-      number(R"([^\w.\[](\d{1,9})\b)"), service(R"(\bhttp\s*\(\s*["']([\w.-]+)["'])"),
+      role(R"(\broles\.(\w+))"), number(R"([^\w.\[](\d{1,9})\b)"), service(R"(\bhttp\s*\(\s*["']([\w.-]+)["'])"),
       child(R"(\bto_saga\s*\(\s*["'](\w+)["'])"), member(R"(\b(\w+)\.([A-Za-z_]\w*)\b[^(])"),
       not_a_payload("input|run|event|meta|math|string|table|json|fault|err");
   add_matches(hints.names, word, rules.text);
   add_matches(hints.texts, compared, rules.text);
   add_matches(hints.numbers, number, rules.text);
+  add_matches(hints.roles, role, rules.text);
   if (saga.empty()) return;
+  hints.step_lines[std::string(saga)] = step_lines_of(rules);
   add_matches(hints.services, service, rules.text);
   add_matches(hints.started_sagas, child, rules.text);
   re2::StringPiece rest(rules.text);

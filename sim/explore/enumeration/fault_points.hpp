@@ -1,0 +1,38 @@
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "sim/observe/observation.hpp"
+#include "sim/plan/plan.hpp"
+
+namespace bv::sim::explorer {
+
+/// An event or a call that a run had. A run of the same plan has it again, so a fault can be aimed at it.
+struct fault_point {
+  std::string label;  ///< the same for equivalent points of different runs
+  duration at{};      ///< counted as trigger::at is
+  std::string run;    ///< a saga run that could be cancelled at that moment, or empty
+
+  // Of an event.
+  std::string event = {}, entity_id = {};
+  std::uint32_t nth = 1;
+
+  // Of a call to a scripted service.
+  std::string service = {}, call_id = {}, method = {}, path = {};
+  bool may_fail = false;  ///< a correct saga is not parked if the call fails for good
+
+  [[nodiscard]] bool is_call() const { return !service.empty(); }
+};
+
+struct fault_points {
+  std::vector<fault_point> points;  ///< the first and the last of each label
+  /// The timers that the run has set, and the limits of its plan. Descending, and without any that are close together.
+  std::vector<duration> timeouts;
+};
+
+/// `began` is the time at which the run's scenario started. Points after its chaos phase are left out.
+fault_points find_fault_points(const plan& what, const observations& seen, timestamp began, duration chaos);
+
+}  // namespace bv::sim::explorer

@@ -1,0 +1,258 @@
+#include "sim/explore/enumeration/recipes.hpp"
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+#include "sim/explore/space/clients.hpp"
+#include "sim/explore/space/faults.hpp"
+#include "sim/explore/space/operations.hpp"
+#include "sim/plan/scenario/services.hpp"
+
+namespace bv::sim::explorer {
+namespace {
+
+using namespace std::chrono_literals;
+using space::inventory;
+
+/// Longer than all attempts of a step with the default policy, and shorter than those of a compensation.
+constexpr duration unanswered_time = 3min;
+/// A compensation with the default policy can give up after half an hour.
+constexpr duration user_service_outage_max = 15min;
+constexpr duration built_in_service_outage_max = std::chrono::days{10};
+constexpr duration pause_max = 40s;
+
+duration time_of(const fault_point& point) { return std::chrono::ceil<std::chrono::milliseconds>(point.at); }
+
+trigger at_point(const fault_point& point, duration delay = {}) {
+  if (point.is_call()) return space::at_time(time_of(point) + delay);
+  trigger when;
+  when.on_event = trigger::event_match{point.event, point.entity_id, {}, {}, point.nth};
+  when.then_after = delay;
+  return when;
+}
+
+void add(faulted_plan& target, std::uint16_t node, fault_action action, duration delay = {}) {
+  target.what.faults.push_back({at_point(target.point, delay), node, std::move(action)});
+}
+
+std::uint16_t leader_in(const plan& base) { return base.where.clustered() ? the_leader : std::uint16_t{0}; }
+
+/// Each attempt takes the next of the timeouts up to `longest`.
+duration beyond_timeout(const faulted_plan& target, duration longest = duration::max()) {
+  auto timeouts = target.timeouts;
+  std::erase_if(timeouts, [&](duration timeout) { return timeout > longest; });
+  const auto timeout = timeouts.empty() ? 1s : timeouts[target.attempt % timeouts.size()];
+  return std::chrono::ceil<std::chrono::seconds>(timeout + std::min<duration>(timeout / 20, 1min));
+}
+
+/// Replaces the requests after `cut` by a live workload that begins at `from`.
+void continue_live(faulted_plan& target, duration cut, duration from, bool is_burst) {
+  if (!target.domains.generates_requests()) return;
+  if (target.domains.workloads.empty())
+    std::erase_if(target.what.clients, [&](const client_script& client) { return client.start > cut; });
+  target.live = {from, target.random.one_of({2U, 4U, 8U}), target.random.seed(), is_burst};
+}
+
+/// After a delay, the rest of a generated script may no longer fit.
+void sometimes_continue_after(faulted_plan& target, duration delay) {
+  const auto at = time_of(target.point);
+  if (target.random.percent(60)) continue_live(target, at, at + delay + 1s, false);
+}
+
+/// A table for this call alone, with the service's usual response.
+service_response& response_to_call(faulted_plan& target) {
+  auto& tables = target.what.responses;
+  const auto& call = target.point;
+  const auto first = std::ranges::find_if(tables, [&](const service_response& table) {
+    return table.service == call.service && table.key.empty() &&
+           request_matches(table.method, table.path, call.method, call.path);
+  });
+  service_response own;
+  for (const auto& table : tables)
+    if (first != tables.end() && same_sequence(table, *first)) own = table;
+  if (first != tables.end()) own.deduplicate = first->deduplicate;
+  own.service = call.service;
+  own.key = call.call_id;
+  own.times = 1;
+  std::erase_if(tables, [&](const service_response& table) { return table.key == own.key; });
+  return *tables.insert(tables.begin(), std::move(own));
+}
+
+void delay_response(faulted_plan& target, duration delay) { response_to_call(target).answer_after = {delay, delay}; }
+
+// Conditions.
+
+bool at_event(const plan&, const fault_point& point, const inventory&) { return !point.is_call(); }
+bool at_call(const plan&, const fault_point& point, const inventory&) { return point.is_call(); }
+bool at_failing_call(const plan&, const fault_point& point, const inventory&) { return point.may_fail; }
+bool at_running_saga(const plan&, const fault_point& point, const inventory& domains) {
+  return !point.run.empty() && !domains.built_in;
+}
+bool on_one_node(const plan& base, const fault_point&, const inventory&) { return base.where.nodes == 1; }
+bool in_cluster(const plan& base, const fault_point&, const inventory&) {
+  return base.where.nodes > 1 && !base.where.has_regions();
+}
+bool in_regions(const plan& base, const fault_point&, const inventory&) { return base.where.has_regions(); }
+bool with_live_workload(const plan& base, const fault_point&, const inventory& domains) {
+  return domains.generates_requests() && base.where.nodes == 1;
+}
+bool with_scripts(const plan& base, const fault_point& point, const inventory& domains) {
+  return at_event(base, point, domains) && !domains.generates_requests() && !base.where.has_regions();
+}
+bool allows_outage(const plan& base, const fault_point&, const inventory&) {
+  return base.where.nodes == 1 && space::allows_outages(base);
+}
+bool allows_service_outage(const plan& base, const fault_point& point, const inventory& domains) {
+  return allows_outage(base, point, domains) && (point.is_call() || space::calls_primary_service(base, domains));
+}
+bool allows_restore(const plan& base, const fault_point& point, const inventory& domains) {
+  return in_cluster(base, point, domains) && base.where.shards > 1 && space::allows_outages(base) &&
+         base.call_expectations.empty();
+}
+
+// Faults of a call.
+
+void reject_call(faulted_plan& target) {
+  auto& response = response_to_call(target);
+  response.body = target.point.method.empty() ? "" : "{}";
+  response.body_base64.clear();
+  if (target.point.method.empty())
+    response.behaviour = sagas::mock_response::decline;
+  else
+    response.status = target.random.one_of<std::uint16_t>({402, 402, 404, 409, 422});
+  sometimes_continue_after(target, {});
+}
+
+void fail_call(faulted_plan& target) {
+  response_to_call(target).behaviour = sagas::mock_response::fail;
+  sometimes_continue_after(target, 5s);
+}
+
+/// The request takes effect, but its saga does not learn that in time.
+void withhold_response(faulted_plan& target) {
+  const bool only_once = target.attempt % 3 == 2;
+  if (only_once) response_to_call(target).lost_percent = 100;
+  if (!only_once) delay_response(target, unanswered_time);
+  sometimes_continue_after(target, only_once ? 11s : target.random.one_of<duration>({11s, 70s, unanswered_time}));
+}
+
+// Faults at any point.
+
+void cancel_run(faulted_plan& target) {
+  if (target.point.is_call()) delay_response(target, 2s);
+  add(target, 0, command_fault{{"saga/" + target.point.run, "cancel", "{}", 1, true}});
+  sometimes_continue_after(target, 2s);
+}
+
+void interleave_requests(faulted_plan& target) {
+  if (target.point.is_call()) delay_response(target, target.random.one_of<duration>({200ms, 2s}));
+  const auto at = std::chrono::floor<std::chrono::milliseconds>(target.point.at);
+  continue_live(target, at, at, true);
+}
+
+void repeat_requests(faulted_plan& target) {
+  const auto start = std::max<duration>(time_of(target.point) - target.random.time(0ms, 10ms), {});
+  space::add_client_group(target.what, target.domains, start, target.random);
+}
+
+void crash_node(faulted_plan& target) {
+  const auto down = target.random.log_time(10ms, 1s);
+  if (target.random.percent(80)) return add(target, leader_in(target.what), crash_fault{down});
+  add(target, leader_in(target.what), stop_fault{down});
+}
+
+/// The crash loses writes on which the node has already acted. Often no client retries them.
+void crash_on_slow_disk(faulted_plan& target) {
+  auto& random = target.random;
+  const auto write = random.time(100ms, 250ms);
+  target.what.journal_write = {write, write + write / 2};
+  add(target, 0, crash_fault{random.log_time(10ms, 500ms), unsynced::lost}, random.time(write / 5, 3 * write));
+  target.what.time.chaos += 40 * write;
+  if (random.percent(50)) target.what.clients_patience.attempts_max = 1;
+  if (random.percent(50)) target.what.bounds.batches_in_flight_max = 16;
+}
+
+void pause_node(faulted_plan& target) {
+  const auto length = beyond_timeout(target, pause_max);
+  add(target, 0, pause_fault{length});
+  target.what.time.chaos += length;
+}
+
+void stop_all_nodes(faulted_plan& target) {
+  const auto length = beyond_timeout(target);
+  if (target.point.is_call()) delay_response(target, 100ms);
+  add(target, 0, outage_fault{std::string(outage_fault::all_nodes), length});
+  sometimes_continue_after(target, length);
+}
+
+void stop_service(faulted_plan& target) {
+  const bool is_call = target.point.is_call();
+  const auto length = beyond_timeout(target, target.domains.built_in ? built_in_service_outage_max : user_service_outage_max);
+  const outage_fault outage{is_call ? target.point.service : std::string(outage_fault::processor_name), length};
+  // The outage must begin before the call arrives.
+  const auto before = space::at_time(std::max<duration>(time_of(target.point) - 1ms, {}));
+  target.what.faults.push_back({is_call ? before : at_point(target.point), 0, outage});
+  sometimes_continue_after(target, length);
+}
+
+// Faults of a cluster.
+
+link_fault link_between(std::string_view from, std::string_view to, link_conditions conditions, duration lasts) {
+  return {.a = std::string(from), .b = std::string(to), .conditions = conditions, .lasts = lasts};
+}
+
+void isolate_leader(faulted_plan& target) {
+  add(target, 0, link_between(leader_name, others_name, {.cut = true}, target.random.time(1s, 3s)));
+}
+
+/// A request that its client has given up reaches the leader after the retry.
+void delay_forwarding(faulted_plan& target) {
+  auto& random = target.random;
+  const auto patience = target.what.clients_patience.answer_within = random.one_of<duration>({100ms, 150ms});
+  target.what.clients_patience.pause = {10ms, 50ms};
+  const auto delay = random.time(2 * patience, 6 * patience);
+  if (target.attempt % 2 == 0) return add(target, the_follower, pause_fault{delay});
+  auto link = link_between(follower_name, leader_name, {.delay = {delay, delay}}, delay);
+  link.one_way = true;
+  add(target, 0, link);
+}
+
+/// The node that takes the backup lags behind in the shards that another node leads.
+void restore_backup(faulted_plan& target) {
+  auto& random = target.random;
+  const auto node = random.node(target.what.where.nodes);
+  const auto other = static_cast<std::uint16_t>((node + random.number(1, 2)) % target.what.where.nodes);
+  auto link = link_between(target_name(other), target_name(node), {.delay = {50ms, 100ms}}, 1s);
+  link.one_way = true;
+  const auto at = time_of(target.point);
+  target.what.faults.push_back({space::at_time(std::max<duration>(at - 20ms, {})), 0, link});
+  target.what.faults.push_back({space::at_time(at + random.time(0ms, 30ms)), node, backup_fault{}});
+  target.what.faults.push_back({space::at_time(at + 1s), node, restore_fault{100ms}});
+}
+
+void change_primary(faulted_plan& target) {
+  space::add_operation(target.what, target.domains, time_of(target.point), target.random);
+}
+
+constexpr std::array all_recipes{recipe{"reject_call", 2, at_failing_call, reject_call},
+                                 recipe{"fail_call", 1, at_failing_call, fail_call},
+                                 recipe{"withhold_response", 3, at_call, withhold_response},
+                                 recipe{"cancel_run", 3, at_running_saga, cancel_run},
+                                 recipe{"interleave_requests", 6, with_live_workload, interleave_requests},
+                                 recipe{"repeat_requests", 1, with_scripts, repeat_requests},
+                                 recipe{"crash_node", 1, at_event, crash_node},
+                                 recipe{"crash_on_slow_disk", 2, on_one_node, crash_on_slow_disk},
+                                 recipe{"pause_node", 1, on_one_node, pause_node},
+                                 recipe{"stop_all_nodes", 4, allows_outage, stop_all_nodes},
+                                 recipe{"stop_service", 4, allows_service_outage, stop_service},
+                                 recipe{"isolate_leader", 1, in_cluster, isolate_leader},
+                                 recipe{"delay_forwarding", 3, in_cluster, delay_forwarding},
+                                 recipe{"restore_backup", 2, allows_restore, restore_backup},
+                                 recipe{"change_primary", 2, in_regions, change_primary}};
+
+}  // namespace
+
+std::span<const recipe> recipes() { return all_recipes; }
+
+}  // namespace bv::sim::explorer

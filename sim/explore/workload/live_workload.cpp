@@ -1,0 +1,291 @@
+#include "sim/explore/workload/live_workload.hpp"
+
+#include <algorithm>
+#include <boost/json.hpp>
+#include <cmath>
+#include <utility>
+
+#include "base/schema/json/json.hpp"
+#include "sagas/engine/definition.hpp"
+#include "sim/explore/space/clients.hpp"
+#include "sim/plan/command_body.hpp"
+#include "sim/plan/crowd.hpp"
+
+namespace bv::sim::explorer {
+namespace {
+
+namespace json = boost::json;
+using namespace std::chrono_literals;
+
+constexpr int command_candidates = 10;
+constexpr std::uint32_t burst_actions = 2;
+/// A periodic timer would make a long wait expensive, so a run waits for this many timers at most.
+constexpr std::uint32_t timers_passed_max = 40;
+constexpr duration live_time_max = std::chrono::days{3 * 365};
+/// In a plan that skips no idle time.
+constexpr duration short_wait_max = 15s;
+/// Time for the sagas that a request or timer starts, if their services respond at once.
+constexpr duration quiet_pause = 300ms;
+
+duration whole_milliseconds(duration time) { return std::chrono::ceil<std::chrono::milliseconds>(time); }
+
+client_script with_request(client_script client, std::string entity, std::string command, const json::object& body) {
+  client.steps = {ask_step{std::move(entity), std::move(command), json::serialize(body), 1, true}};
+  return client;
+}
+
+}  // namespace
+
+void fit_phases(plan& target, const extension& live, const space::inventory& domains) {
+  auto& chaos = target.time.chaos;
+  if (domains.workloads.empty()) chaos = chaos < long_chaos_min ? duration{} : long_chaos_min;
+  // The workload must skip idle time exactly if its replay does.
+  chaos = std::max(chaos, live.from + 1s);
+  if (chaos + 2 * short_wait_max >= long_chaos_min) chaos = std::max(chaos, long_chaos_min);
+}
+
+live_workload::live_workload(const space::inventory& domains, const plan& base, const extension& wanted,
+                             const coverage* counts, std::function<void(const decision&)> announce)
+    : domains_(domains),
+      base_(base),
+      wanted_(wanted),
+      counts_(counts),
+      announce_(std::move(announce)),
+      random_(wanted.seed, "live"),
+      style_{.race_percent = random_.one_of({0U, 10U, 10U, 40U}),
+             .signal_percent = random_.one_of({15U, 40U, 40U, 70U}),
+             .cancel_percent = random_.one_of({0U, 0U, 3U, 10U}),
+             .wait_percent = random_.one_of({3U, 10U, 25U}),
+             .repeat_percent = random_.one_of({3U, 10U, 20U}),
+             .new_entity_percent = random_.one_of({15U, 30U, 50U}),
+             .users = random_.one_of({1U, 2U, 2U}),
+             .one_word = base.seed % 4 == 0},  // the same in all extensions of a plan
+      tracker_(domains),
+      sent_(base.clients) {}
+
+client_source::decision live_workload::decide(timestamp began, duration now) {
+  began_ = began;
+  now_ = now;
+  auto made = now < waits_until_ ? decision{{}, next_stop()} : act();
+  announce_(made);
+  return made;
+}
+
+client_source::decision live_workload::act() {
+  const bool was_waiting = std::exchange(waits_until_, {}) != duration{};
+  const bool in_burst = wanted_.is_burst && actions_ < burst_actions;
+  if (actions_++ >= wanted_.actions) return {};
+  const bool is_last = actions_ == wanted_.actions;
+  if (!was_waiting && !in_burst && random_.percent(is_last ? 40 : style_.wait_percent)) {
+    choose_wait();
+    if (waits_until_ > now_) return {{}, next_stop()};
+  }
+  decision made;
+  if (auto client = request()) {
+    auto& ask = std::get<ask_step>(client->steps.front());
+    if (random_.percent(5)) ask.copies = 2;
+    made.clients.push_back(sent_.emplace_back(*std::move(client)));
+  }
+  const bool races = in_burst || random_.percent(style_.race_percent);
+  made.next = now_ + (races ? random_.one_of<duration>({0ms, 0ms, 2ms, 5ms, 15ms, 40ms}) : quiet_pause);
+  return made;
+}
+
+void live_workload::choose_wait() {
+  const auto deadlines = tracker_.deadlines(began_ + now_);
+  waits_until_ = now_ + random_.log_time(1s, short_wait_max);
+  if (base_.time.chaos < long_chaos_min) {
+    if (waits_until_ + short_wait_max >= long_chaos_min) waits_until_ = {};
+    return;
+  }
+  if (random_.percent(15)) return;
+  if (deadlines.empty() || random_.percent(10)) {
+    waits_until_ = now_ + random_.log_time(1min, std::chrono::days{45});
+    return;
+  }
+  const auto deadline = random_.percent(50) ? deadlines.front() : random_.element(deadlines);
+  const auto offset = random_.one_of<duration>({-1s, -100ms, -20ms, -5ms, 0ms, 5ms, 1s, 1s, 1s, 1s});
+  waits_until_ = deadline - began_ > live_time_max ? duration{} : whole_milliseconds(deadline - began_) + offset;
+}
+
+duration live_workload::next_stop() {
+  const auto timer = tracker_.next_timer(began_ + now_);
+  if (timer == timestamp{} || timer - began_ >= waits_until_ - quiet_pause) return waits_until_;
+  if (++timers_passed_ > timers_passed_max) return waits_until_ = now_ + quiet_pause;
+  return whole_milliseconds(timer - began_) + quiet_pause;
+}
+
+std::optional<client_script> live_workload::request() {
+  std::optional<client_script> chosen;
+  const bool in_burst = wanted_.is_burst && actions_ <= burst_actions;
+  if (random_.percent(in_burst ? 15 : style_.cancel_percent)) chosen = cancellation();
+  if (!chosen && random_.percent(style_.signal_percent)) chosen = signal(true);
+  if (!chosen && random_.percent(in_burst ? 10 : 3)) chosen = signal(false);
+  if (!chosen && random_.percent(in_burst ? 30 : style_.repeat_percent)) chosen = repetition();
+  if (!chosen && random_.percent(domains_.crowd_types.empty() ? 100 : 20)) chosen = start_of_run();
+  return chosen ? chosen : command();
+}
+
+client_script live_workload::new_client(bool is_operator) {
+  client_script client{.name = "c" + std::to_string(sent_.size() + 1), .user = {}, .start = now_, .steps = {}};
+  // A plan that was cut may have gaps in its numbers.
+  while (std::ranges::count(sent_, client.name, &client_script::name) > 0) client.name += "x";
+  const auto user = random_.number(1, style_.users);
+  client.user = style_.one_word && user == 1 ? common_word : "p" + std::to_string(user);
+  client.node = random_.node(base_.where.nodes);
+  client.is_operator = is_operator;
+  return client;
+}
+
+std::string live_workload::choose_id(const schema::aggregate_contract& type, std::uint32_t new_percent) {
+  const auto& ids = tracker_.ids_of(type.name());
+  if (!ids.empty() && !random_.percent(new_percent)) return recent_element(ids, random_);
+  // An ID that a command has mentioned before the entity exists, or a user's.
+  const auto& mentioned = tracker_.values().named(type.name()).texts.all();
+  if (!mentioned.empty() && random_.percent(30)) return recent_element(mentioned, random_);
+  if (random_.percent(ids.empty() ? 10 : 3)) return style_.one_word ? common_word : "p1";
+  for (std::uint64_t number = 1;; ++number) {
+    auto id = crowd_id(type, number, base_);
+    if (style_.one_word && id == type.name() + "-1") id = common_word;
+    if (std::ranges::count(ids, id) == 0) return id;
+  }
+}
+
+std::string live_workload::id_for(const schema::field& field) {
+  const auto stem = stem_of(field.name);
+  const schema::aggregate_contract* named = nullptr;
+  for (const auto* const type : domains_.contracts) {
+    const auto type_stem = stem_of(type->name());
+    if (field.refers.empty() ? type_stem == stem : type->name() == field.refers) return choose_id(*type, 4);
+    // "order" for the type meal_order, or "toAccount" for account.
+    const bool is_similar = stem.size() > 2 && (type_stem.ends_with(stem) || stem.ends_with(type_stem));
+    if (is_similar && domains_.tests(*type) && (named == nullptr || random_.percent(50))) named = type;
+  }
+  if (named == nullptr && !domains_.tested_types.empty() && random_.percent(8))
+    named = random_.element(domains_.tested_types);
+  return named == nullptr ? "" : choose_id(*named, 4);
+}
+
+body_generator::sources live_workload::sources_for(const entity_key& target, const client_script& sender) {
+  return {.seen = tracker_.values(),
+          .target = tracker_.values_of(target),
+          .hints = domains_.hints,
+          .id_for = [this](const schema::field& field) { return id_for(field); },
+          .user = sender.user,
+          .now = began_ + now_,
+          .one_word = style_.one_word};
+}
+
+double live_workload::weight_of(const prediction& predicted) {
+  using outcome = prediction::outcome;
+  const double repeats = 1.0 + outcomes_sent_[predicted.summary];
+  if (predicted.result == outcome::fails) return 100 / (repeats * repeats * repeats);
+  if (predicted.result == outcome::nothing) return 0.01 / repeats;
+  const bool is_new = !tracker_.features().contains(predicted.feature);
+  const bool is_unknown = is_new && counts_ != nullptr && counts_->runs_of(predicted.feature) == 0;
+  // A rejection may be wrong for a command that looks into a read model, so some are sent.
+  if (predicted.result == outcome::rejected) return (is_unknown ? 0.3 : 0.02) / repeats;
+  return (is_unknown ? 8 : is_new ? 2 : 1) / std::pow(repeats, 1.5);
+}
+
+std::optional<client_script> live_workload::command() {
+  std::optional<client_script> chosen;
+  std::string chosen_summary;
+  double total_weight = 0;
+  for (int candidate = 0; candidate < command_candidates && !domains_.commands.empty(); ++candidate) {
+    const auto [type, command] = random_.element(domains_.commands);
+    auto client = new_client(command->sender == schema::sender::operators || random_.percent(10));
+    client.roles = space::roles_for(*type, domains_.hints, random_);
+    const auto is_own = [](const schema::route& route) { return route.entity == schema::entity_source::principal; };
+    auto id = choose_id(*type, style_.new_entity_percent);
+    if (std::ranges::any_of(command->routes, is_own) || (type->owned_by_id() && !client.is_operator)) client.user = id;
+    const auto entity = entity_key::make(entity_key::default_tenant, type->name(), id);
+    if (!entity) continue;
+    // A rule may accept only the user whom its state names.
+    if (const auto& names = tracker_.values_of(*entity).any().texts.all();
+        client.user != id && !names.empty() && random_.percent(10))
+      client.user = recent_element(names, random_);
+    const auto from = sources_for(*entity, client);
+    client = with_request(std::move(client), type->name() + "/" + id, command->name,
+                          body_generator(from, random_).message(*command->parameters));
+    const auto body = encode_command(*type, *command, std::get<ask_step>(client.steps.front()).body);
+    if (!body) continue;
+    auto predicted = tracker_.predict(*entity, *command, *body, client, began_ + now_);
+    const auto weight = weight_of(predicted);
+    total_weight += weight;
+    if (random_.source().fraction() * total_weight > weight) continue;
+    chosen = std::move(client);
+    chosen_summary = std::move(predicted.summary);
+  }
+  ++outcomes_sent_[chosen_summary];
+  return chosen;
+}
+
+std::optional<client_script> live_workload::signal(bool awaited) {
+  struct receiver {
+    const std::string *run, *saga;
+    std::string signal;
+  };
+  std::vector<receiver> options;
+  for (const auto& [id, run] : tracker_.runs()) {
+    const auto* const saga = domains_.find_saga(run.facts.definition);
+    if (saga == nullptr || run.facts.status != sagas::run::status::running) continue;
+    auto names = awaited ? run.facts.awaited_signals : saga->owner_signals;
+    for (std::size_t step = 0; step < saga->steps.size(); ++step)
+      if (!awaited || step == run.facts.current) names.push_back(saga->steps[step].signal);
+    for (auto& name : names) {
+      // A scripted service may be about to send it, with a payload that the run understands.
+      const bool is_callback = tracker_.callback_signals().contains(name) &&
+                               std::ranges::any_of(base_.responses, &service_response::callback);
+      if (!name.empty() && (!is_callback || random_.percent(15))) options.push_back({&id, &saga->name, std::move(name)});
+    }
+  }
+  if (options.empty()) return std::nullopt;
+  const auto& chosen = random_.element(options);
+  auto client = new_client(true);
+  const auto from = sources_for({}, client);
+  const auto fields = domains_.hints.payload_fields.find(*chosen.saga);
+  const auto payload = body_generator(from, random_)
+                           .payload(fields == domains_.hints.payload_fields.end() ? std::set<std::string>() : fields->second);
+  return with_request(std::move(client), "saga/" + *chosen.run, "receive", {{"name", chosen.signal}, {"payload", payload}});
+}
+
+std::optional<client_script> live_workload::cancellation() {
+  std::vector<std::string> running;
+  for (const auto& [id, run] : tracker_.runs())
+    if (tracker_.may_compensate(id) && domains_.find_saga(run.facts.definition) != nullptr) running.push_back(id);
+  if (running.empty()) return std::nullopt;
+  return with_request(new_client(true), "saga/" + random_.element(running), "cancel", {});
+}
+
+std::optional<client_script> live_workload::start_of_run() {
+  if (domains_.started_sagas.empty()) return std::nullopt;
+  const auto& saga = *random_.element(domains_.started_sagas);
+  auto client = new_client(true);
+  const auto from = sources_for({}, client);
+  const auto input = json::serialize(body_generator(from, random_).message(saga.input_type()));
+  auto entity = "saga/" + saga.name + "-" + client.name;
+  return with_request(std::move(client), std::move(entity), "startRun", {{"definition", saga.name}, {"input", input}});
+}
+
+/// A recent request again, under a new command ID, as after a double click.
+std::optional<client_script> live_workload::repetition() {
+  if (sent_.empty()) return std::nullopt;
+  const auto& earlier = random_.percent(60) ? sent_.back() : recent_element(sent_, random_);
+  if (earlier.steps.empty() || !std::holds_alternative<ask_step>(earlier.steps.front())) return std::nullopt;
+  auto client = new_client(earlier.is_operator);
+  client.user = earlier.user;
+  client.roles = earlier.roles;
+  client.steps = {earlier.steps.front()};
+  // If the request has created its entity or run, the repetition creates another.
+  auto& ask = std::get<ask_step>(client.steps.front());
+  const auto entity = find_entity(ask.entity, domains_.contracts);
+  if (!entity || !random_.percent(50)) return client;
+  if (ask.command == "startRun" && entity->type->name() == "saga")
+    ask.entity += "." + client.name;
+  else if (domains_.tests(*entity->type) && !entity->type->owned_by_id())
+    ask.entity = entity->type->name() + "/" + choose_id(*entity->type, 100);
+  return find_entity(ask.entity, domains_.contracts) ? std::optional(std::move(client)) : std::nullopt;
+}
+
+}  // namespace bv::sim::explorer

@@ -14,7 +14,6 @@ if alone
   endif
   subdir('bench')
   subdir('cli/new')
-  subdir('cli/dev')
   subdir('cli/bv/own')
   if get_option('b_sanitize') == 'thread'
     bv_sources += files('sanitizers/c11_threads.cpp', 'sanitizers/early_symbols.cpp')

@@ -94,6 +94,10 @@ class shrinker {
   }
 
   bool accept(plan candidate) {
+    if (options_.stops && options_.stops()) {
+      out_of_trials_ = true;
+      return false;
+    }
     // As a file it would be refused.
     if ((sound_ && !check_by_domains(candidate).empty()) || !check_regions(candidate).empty() ||
         !check_mistakes(candidate).empty())

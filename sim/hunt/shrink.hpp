@@ -18,12 +18,14 @@ struct shrink_options {
   bool keep_workload = false;
   /// After each trial: trials so far, and the size of the smallest plan so far. May be empty.
   std::function<void(std::uint64_t trials, std::size_t size)> on_progress;
+  /// Once it returns true, the smallest plan so far is the result. May be empty.
+  std::function<bool()> stops = {};
 };
 
 struct shrunk {
   plan what;                 ///< fails
   std::uint64_t trials = 0;  ///< how often `still_fails` was asked
-  bool complete = false;     ///< nothing more can be taken away or simplified; false: the bound ended the search
+  bool complete = false;     ///< nothing more can be taken away or simplified; false: a bound ended the search
 };
 
 /// The steps of all clients and the faults: what a reader has to understand.

@@ -5,6 +5,7 @@
 
 #include "runtime/cluster/members.hpp"
 #include "sagas/engine/domain.hpp"
+#include "sim/plan/code_services.hpp"
 
 namespace bv::sim {
 namespace {
@@ -61,10 +62,12 @@ std::vector<std::string_view> service_names(const domain_list& hosted) {
   std::vector<std::string_view> names;
   for (const auto& domain : all_of(hosted))
     for (const auto& service : domain.services) names.emplace_back(service->name());
+  if (may_have_code_steps(hosted)) names.push_back(shared_code_service);
   return names;
 }
 
 service_responder find_service_double(const domain_list& hosted, std::string_view service) {
+  if (service == shared_code_service) return [](bytes_view, std::string_view script) { return bytes(script); };
   for (const auto* book : playbooks_of(hosted))
     if (const auto found = book->service_doubles.find(service); found != book->service_doubles.end())
       return found->second;

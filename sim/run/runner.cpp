@@ -142,7 +142,7 @@ bool runner::advance_until(timestamp limit, const std::function<bool()>& done) {
   const bool skips = what_.time.skip_idle && limit - now() > unskipped_phase_max;
   if (skips) world_.skip_idle_phase(limit);
   bool in_time = true;
-  while (in_time && !runaway_ && !done()) {
+  while (in_time && !runaway_ && !(pauses_ && pauses_()) && !done()) {
     in_time = observer_ ? observer_->step(limit) : world_.step(limit);
     if (in_time) sample();
   }
@@ -269,14 +269,29 @@ result<bool> runner::begin() {
   return loose_;
 }
 
+void runner::heal() {
+  if (observer_) observer_->end_faults();
+  operator_.heal();
+  faults_.heal();
+}
+
+void runner::advance_to_pause(std::function<bool()> pauses) {
+  pauses_ = std::move(pauses);
+  advance_to(chaos_ends());
+  while (!runaway_ && !pauses_() && now() < faults_.outages_end()) advance_to(faults_.outages_end());
+  if (!pauses_()) {
+    heal();
+    settle();
+  }
+  pauses_ = {};
+}
+
 run_outcome runner::end() {
   if (loose_) {
     while (!runaway_ && now() < faults_.outages_end()) advance_to(faults_.outages_end());
     for (std::size_t i = 0; i < world_.nodes().size(); ++i)
       outcome_.journal_writes[i] = world_.nodes()[i]->disk().writes() - outcome_.journal_writes[i];
-    if (observer_) observer_->end_faults();
-    operator_.heal();
-    faults_.heal();
+    heal();
     const auto healthy_since = struck_ || !what_.faults.empty() ? now() : began_;
     const bool settled = settle();
     if (observer_) {

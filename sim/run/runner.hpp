@@ -35,6 +35,8 @@ class runner {
   /// Lets time pass until something is so, at most until `limit`. Whether it is so.
   bool advance_until(timestamp limit, const std::function<bool()>& done);
   void advance_to(timestamp limit);
+  /// After begin(), runs as run() does, until `pauses` stays true or only the final checks are left.
+  void advance_to_pause(std::function<bool()> pauses);
   /// One more fault, now.
   void strike(const fault& one) {
     struck_ = true;
@@ -56,6 +58,7 @@ class runner {
   result<void> prepare();
   bool put_props();
   void let_loose();
+  void heal();
   /// Whether everything came to rest.
   bool settle();
   void audit_timers(timestamp healthy_since);
@@ -121,6 +124,7 @@ class runner {
   scoreboard board_;
   std::vector<observed_record> records_;  ///< in commit order, without those that a restore discarded
   std::set<std::string> handler_failures_;
+  std::function<bool()> pauses_;  ///< null outside advance_to_pause()
   timestamp began_;
   std::uint64_t next_sample_ = 0;
   std::size_t told_ = 0;  ///< violations that are in the trace

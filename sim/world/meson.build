@@ -3,7 +3,8 @@ sim_sources += files(
   'processor_endpoint.cpp', 'replica_book.cpp', 'sim_links.cpp', 'sim_node.cpp', 'sim_node_sight.cpp',
   'service_endpoint.cpp', 'virtual_time.cpp', 'world.cpp',
   'disk/backup_image.cpp', 'disk/exact_derived.cpp', 'disk/paced_journal.cpp', 'outage/idle_skipper.cpp',
-  'services/callback_sender.cpp', 'services/scripted_service.cpp', 'tracing/sim_node_spans.cpp',
+  'services/callback_sender.cpp', 'code_steps/scripted_code.cpp', 'services/scripted_service.cpp',
+  'tracing/sim_node_spans.cpp',
 )
 sim_sources += files('history/recorded_inputs.cpp', 'quorum/voter_book.cpp')
 sim_sources += files('mistakes/node_disk_copies.cpp', 'mistakes/replica_book_rollbacks.cpp', 'mistakes/sim_node_mistakes.cpp')

@@ -31,6 +31,7 @@ class service_endpoint {
   std::unique_ptr<sagas::external_service> reached_from(std::string from, std::weak_ptr<const void> process);
   /// Every request that arrives during the outage, which starts now, fails or is ignored.
   void begin_outage(const outage_fault& outage);
+  [[nodiscard]] bool has_outage() const { return now() < fails_until_ || now() < hangs_until_; }
   /// Grows with each response that a node receives.
   [[nodiscard]] std::uint64_t activity() const { return activity_; }
 

@@ -7,9 +7,11 @@
 #include <string>
 #include <vector>
 
+#include "sim/plan/code_services.hpp"
 #include "sim/plan/primary_service.hpp"
 #include "sim/plan/scenario/services.hpp"
 #include "sim/world/region/node_region.hpp"
+#include "sim/world/code_steps/scripted_code.hpp"
 #include "sim/world/sim_node.hpp"
 
 namespace bv::sim {
@@ -20,7 +22,7 @@ struct sim_node::process {
       : later(of.around_.time, &of.clock_),
         hosted(hosted_by(of), services_for(of), of.notes_of_process(), of.around_.what.saga_options) {}
 
-  /// The plan's domains, with a test double in the place of each real service.
+  /// The plan's domains, with a test double in the place of each real service and code step.
   std::vector<domain> hosted_by(sim_node& node) {
     auto domains = node.around_.what.hosted ? *node.around_.what.hosted : std::vector<domain>{};
     for (auto& domain : domains)
@@ -28,7 +30,19 @@ struct sim_node::process {
         service = std::make_shared<sagas::downstream>(
             service->name(), node.around_.services.at(service->name()).reached_from(node.name_, alive),
             service->policy(), node.node_time(), later, service->fallback());
+    for (auto& domain : domains)
+      for (auto& saga : domain.definitions)
+        if (may_have_code_steps(saga))
+          saga.function = with_scripted_code(
+              saga.function, [this, &node](const std::string& step) { return code_service_for(node, step); }, later);
     return domains;
+  }
+
+  std::unique_ptr<sagas::external_service> code_service_for(sim_node& node, const std::string& step) {
+    auto& services = node.around_.services;
+    auto& shared = services.find(shared_code_service)->second;
+    const auto own = services.find(std::string(code_service_prefix) + step);
+    return (own == services.end() || shared.has_outage() ? shared : own->second).reached_from(node.name_, alive);
   }
 
   std::shared_ptr<sagas::downstream> processor_for(sim_node& of, const primary_service& service) {

@@ -22,6 +22,7 @@ world::world(const plan& what, trace& log, const std::string& folder, hooks with
       callbacks_(what, time_, log, net_, nodes_) {
   auto names = http_service_names(what);
   for (const auto name : service_names(what.hosted)) names.emplace_back(name);
+  for (auto& name : code_service_names(what)) names.push_back(std::move(name));
   if (std::ranges::count(what.responses, primary_service_name(what.hosted), &service_response::service) > 0)
     names.emplace_back(primary_service_name(what.hosted));
   for (const auto& name : names)

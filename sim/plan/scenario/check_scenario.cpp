@@ -5,6 +5,7 @@
 #include <set>
 #include <utility>
 
+#include "sim/plan/code_services.hpp"
 #include "sim/plan/command_body.hpp"
 #include "sim/plan/contract_names.hpp"
 #include "sim/plan/playbook.hpp"
@@ -223,8 +224,13 @@ class check {
 
   void check_service(const std::string& name, std::vector<std::string_view> known) {
     for (const auto service : service_names(what_.hosted)) known.push_back(service);
-    const auto http_services = http_service_names(what_);
+    const auto http_services = http_service_names(what_), code_services = code_service_names(what_);
     known.insert(known.end(), http_services.begin(), http_services.end());
+    known.insert(known.end(), code_services.begin(), code_services.end());
+    if (std::ranges::count(known, name) == 0 && name.starts_with(code_service_prefix))
+      return complain("plan_service",
+                      "the code step " + in_quotes(name) +
+                          " needs a [[service]] table of that name, and --config with TypeScript sagas");
     if (std::ranges::count(known, name) == 0)
       complain("plan_service", "no domain has a service " + in_quotes(name) +
                                    ", and no [[service]] declares it with a method, path or status" +

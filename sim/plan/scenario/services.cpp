@@ -3,9 +3,11 @@
 #include <algorithm>
 #include <tuple>
 
+#include "base/schema/json/json_tape.hpp"
 #include "base/text/base64.hpp"
 #include "sagas/engine/http/callback.hpp"
 #include "sagas/engine/http/http_call.hpp"
+#include "sim/plan/code_services.hpp"
 #include "sim/plan/playbook.hpp"
 #include "sim/plan/primary_service.hpp"
 
@@ -50,7 +52,8 @@ result<void> check_selection(const std::string& method, const std::string& path)
 }  // namespace
 
 bool is_http_service(const plan& what, std::string_view name) {
-  return name != primary_service_name(what.hosted) && std::ranges::count(service_names(what.hosted), name) == 0 &&
+  return !name.starts_with(code_service_prefix) && name != primary_service_name(what.hosted) &&
+         std::ranges::count(service_names(what.hosted), name) == 0 &&
          std::ranges::any_of(what.responses, [&](const service_response& response) {
            return response.service == name && has_http_keys(response);
          });
@@ -61,6 +64,14 @@ std::vector<std::string> http_service_names(const plan& what) {
   for (const auto& response : what.responses)
     if (std::ranges::count(names, response.service) == 0 && is_http_service(what, response.service))
       names.push_back(response.service);
+  return names;
+}
+
+std::vector<std::string> code_service_names(const plan& what) {
+  std::vector<std::string> names;
+  if (!may_have_code_steps(what.hosted)) return names;
+  for (const auto& response : what.responses)
+    if (response.service.starts_with(code_service_prefix)) names.push_back(response.service);
   return names;
 }
 
@@ -94,6 +105,13 @@ result<void> check_response(const plan& what, const service_response& response) 
     return bad_value("\"callback_body\" must not exceed " + std::to_string(size_max) + " bytes");
   if (!response.callback && (!response.callback_body.empty() || response.callback_after != span{}))
     return bad_value("\"callback_body\" and \"callback_after\" need callback = true");
+  if (response.service.starts_with(code_service_prefix)) {
+    if (has_http_keys(response) || !response.headers.empty() || !response.body_base64.empty() || response.callback)
+      return bad_value("a code step has no method, path, status, headers, body_base64 or callback");
+    if (!response.body.empty() && !schema::json_tape::parse(response.body))
+      return bad_value("\"body\" is the result of the code step, and must be JSON");
+    return {};
+  }
   if (!is_http_service(what, response.service)) {
     if (has_http_keys(response) || !response.headers.empty())
       return bad_value("\"" + response.service +

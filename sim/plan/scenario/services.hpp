@@ -15,6 +15,8 @@ namespace bv::sim {
 bool is_http_service(const plan& what, std::string_view name);
 /// In the order of their first tables.
 std::vector<std::string> http_service_names(const plan& what);
+/// The code steps that have tables of their own (sim/plan/code_services.hpp), possibly with repetitions.
+std::vector<std::string> code_service_names(const plan& what);
 /// Each limit comes from the first of the service's tables that sets it.
 sagas::http_service_limits limits_of_service(const plan& what, std::string_view name);
 

@@ -23,9 +23,11 @@
 #include "sim/plan/scenario/draw.hpp"
 #include "tools/cli/bv/apps/apps_option.hpp"
 #include "tools/cli/bv/one_shot.hpp"
+#include "tools/cli/bv/simulation/simulated_code.hpp"
 #include "tools/cli/client/connection.hpp"
 #include "tools/cli/sim/find_scenario.hpp"
 #include "tools/repl/embedded/embedded_node.hpp"
+#include "tools/repl/simulated/open_at_violation.hpp"
 #include "tools/repl/simulated/simulated_world.hpp"
 #include "tools/repl/terminal/conversation.hpp"
 #include "tools/repl/terminal/terminal.hpp"
@@ -46,6 +48,7 @@ struct repl_command_options {
   repl::embedded_options node;
   std::string scenario;  ///< of a simulated world; empty: none
   std::optional<std::uint64_t> seed;
+  bool to_violation = false;
   connection_options where;
   bool unsafe = false;
   bool json = false;
@@ -82,10 +85,15 @@ struct own_place {
 };
 
 result<std::unique_ptr<repl::simulated_world>> begin_world(const repl_command_options& asked) {
-  BV_ASSIGN(const auto hosted, repl::with_lua_files(asked.where.of.domains, asked.node.lua_files,
-                                                    repl::with_log_rate_limit(repl::log_to_standard_error)));
+  user_code code{asked.node.config_file, asked.node.lua_files};
+  BV_ASSIGN(const auto hosted,
+            load_simulated_code(asked.where.of, code, repl::with_log_rate_limit(repl::log_to_standard_error)));
   BV_ASSIGN(const auto scenario, find_scenario(hosted, asked.scenario));
-  return repl::simulated_world::begin(sim::draw(scenario, asked.seed.value_or(scenario.seeds.first)));
+  const auto seed = asked.seed.value_or(scenario.seeds.first);
+  if (!asked.to_violation) return repl::simulated_world::begin(sim::draw(scenario, seed));
+  BV_ASSIGN(auto opened, repl::open_at_violation(scenario, seed));
+  std::fputs(opened.report.c_str(), stderr);
+  return std::move(opened.world);
 }
 
 result<own_place> open_place(const repl_command_options& asked) {
@@ -170,7 +178,7 @@ int run_at_terminal(const repl_command_options& asked) {
 
 result<program> with_apps_of_session(const repl_command_options& asked) {
   const auto& file = asked.node.config_file;
-  if (file.empty()) return with_apps_of_scenario(asked.where.of, asked.scenario);
+  if (file.empty() || !asked.embedded) return with_simulated_apps(asked.where.of, asked.scenario, file);
   const auto config = load_config(file, own_environment(), asked.where.of);
   return config ? with_apps_of_file(asked.where.of, config->node.apps, file) : failure(config.error().front());
 }
@@ -316,13 +324,15 @@ void add_repl_command(CLI::App& app, invocation& call) {
   repl->add_option("--http", asked->node.http_port, "Serve the embedded node's HTTP API on this port of 127.0.0.1")
       ->needs("--embedded");
   repl->add_option("--config", asked->node.config_file,
-                   "Give the embedded node the [services], [sagas] and [node] apps of this config file")
-      ->needs("--embedded");
+                   "A node's config. --embedded takes its [services], [sagas] and [node] apps; --sim takes its "
+                   "TypeScript handler, Lua files and applications");
   repl->add_option("--sim", asked->scenario,
                    "Run in the simulator with this scenario (a file or a shipped name); time advances while the script "
                    "waits. docs/develop/simulator.md")
       ->excludes("--embedded");
   repl->add_option("--seed", asked->seed, "The simulation seed; default: the scenario's first")->needs("--sim");
+  repl->add_flag("--to-violation", asked->to_violation, "Begin at the simulation's first violation of an invariant")
+      ->needs("--sim");
   repl->add_option(
           "--lua", asked->node.lua_files,
           "A Lua file of aggregates, views and sagas to load; requires --embedded or --sim; docs/develop/lua.md")
@@ -338,6 +348,8 @@ void add_repl_command(CLI::App& app, invocation& call) {
     if (!repl->get_subcommands().empty()) return;  // that has said what to run
     if (!asked->node.lua_files.empty() && !asked->embedded && asked->scenario.empty())
       throw CLI::RequiresError("--lua", "--embedded or --sim");
+    if (repl->count("--config") > 0 && !asked->embedded && asked->scenario.empty())
+      throw CLI::RequiresError("--config", "--embedded or --sim");
     if (repl->count("--apps") > 0 && !asked->embedded && asked->scenario.empty())
       throw CLI::ValidationError("--apps", "needs --embedded or --sim, because a running node has its own list");
     call.run = [asked] { return run_session(*asked); };

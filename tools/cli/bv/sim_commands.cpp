@@ -8,6 +8,7 @@
 #include "protocols/command_line/exit_codes.hpp"
 #include "protocols/command_line/print_error.hpp"
 #include "tools/cli/bv/apps/apps_option.hpp"
+#include "tools/cli/bv/simulation/simulated_code.hpp"
 #include "tools/cli/sim/explore_command.hpp"
 #include "tools/cli/sim/mutants_command.hpp"
 #include "tools/cli/sim/record_command.hpp"
@@ -23,23 +24,42 @@ struct sim_request {
   bool list_json = false;
 };
 
+int refuse_simulation(const error& why) {
+  print_error("bv sim", why);
+  return exit_usage;
+}
+
 template <class Options>
-int run_with_lua(const program& whole, const std::string& scenario, Options options, int (*command)(const Options&),
-                 bool needs_definitions = false) {
-  const auto hosted = with_apps_of_scenario(whole, scenario).and_then([&](const program& chosen) {
-    options.hosted = chosen.domains;
-    return repl::with_lua_files(options.hosted, options.lua_files);
-  });
-  if (!hosted) {
-    print_error("bv sim", hosted.error());
-    return exit_usage;
-  }
-  if (needs_definitions && (*hosted)->size() == options.hosted->size()) {
+int run_with_code(const program& whole, const std::string& scenario, Options options, int (*command)(const Options&),
+                  bool needs_definitions = false) {
+  const auto chosen = with_simulated_apps(whole, scenario, options.code.config_file);
+  if (!chosen) return refuse_simulation(chosen.error());
+  const auto hosted = load_simulated_code(*chosen, options.code);
+  if (!hosted) return refuse_simulation(hosted.error());
+  if (needs_definitions && (*hosted)->size() == chosen->domains->size()) {
     std::fputs("bv sim: the files of --lua define no aggregate, view, saga, schedule or invariant\n", stderr);
     return exit_usage;
   }
   options.hosted = *hosted;
   return command(options);
+}
+
+int list_sim_scenarios(const program& whole, const sim_request& asked) {
+  const auto chosen = with_simulated_apps(whole, {}, asked.run.code.config_file);
+  return chosen ? run_sim_list_command(chosen->domains, asked.list_json) : refuse_simulation(chosen.error());
+}
+
+void add_code_options(CLI::App& command, user_code& code) {
+  command.add_option("--config", code.config_file,
+                     "A node's config: simulate its TypeScript handler, Lua files and applications");
+  command.add_option("--lua", code.lua_files, "A Lua file with additional definitions for the nodes; repeatable")
+      ->allow_extra_args(false);
+}
+
+void add_shrink_options(CLI::App& command, bool& shrinks, double& seconds) {
+  command.add_flag("!--no-shrink", shrinks, "Do not shrink a failing run");
+  command.add_option("--shrink-seconds", seconds, "Time limit for shrinking one failing run; default: 60")
+      ->check(above_zero("a number of seconds, such as 60"));
 }
 
 int record_with_lua(sim_record_options options, const std::vector<std::string>& lua_files) {
@@ -93,11 +113,11 @@ void add_explore(CLI::App& sim, invocation& call) {
   explore->add_option("--runs", options.runs, "Stop after this number of runs")
       ->check(above_zero("a number of runs, such as 1000"));
   explore->add_flag("--stop-at-first", options.stop_at_first, "Stop at the first finding");
-  explore->add_option("--lua", options.lua_files, "A Lua file with additional definitions for the nodes; repeatable")
-      ->allow_extra_args(false);
+  add_code_options(*explore, options.code);
   explore
-      ->add_option("--domain", options.domains,
-                   "A domain to send commands to; repeatable; default: the Lua domains, or else the program's own")
+      ->add_option(
+          "--domain", options.domains,
+          "A domain to send commands to; repeatable; default: those in Lua and TypeScript, or else the program's own")
       ->allow_extra_args(false);
   explore->add_option("--workload", options.workload,
                       "A scenario whose clients and services to use, in place of generated ones");
@@ -114,13 +134,13 @@ void add_explore(CLI::App& sim, invocation& call) {
   explore->add_flag("!--no-state", options.keep_state, "Neither load nor save a corpus and a model")->excludes(state);
   explore->add_option("--out", options.out_folder,
                       "Directory for the findings and the report; default: " + options.out_folder);
-  explore->add_flag("!--no-shrink", options.shrink, "Do not shrink the findings");
+  add_shrink_options(*explore, options.shrink, options.shrink_seconds);
   explore->add_flag("--json", options.json, "Print the result as JSON");
   add_apps_option(*explore, call.of);
   // With empty files, it would explore the built-in domains and pass.
   explore->callback([asked, &call] {
     call.run = [asked, &call] {
-      return run_with_lua(call.of, asked->workload, *asked, run_sim_explore_command, !asked->lua_files.empty());
+      return run_with_code(call.of, asked->workload, *asked, run_sim_explore_command, !asked->code.lua_files.empty());
     };
   });
 }
@@ -146,10 +166,10 @@ void add_sim_commands(CLI::App& app, invocation& call) {
   run->add_option("--out", options.out_folder,
                   "Directory for the shrunk scenario of a failing run; default: the current directory");
   run->add_flag("--json", options.json, "Print one JSON object per seed");
-  run->add_flag("!--no-shrink", options.shrink, "Do not shrink a failing run");
+  add_shrink_options(*run, options.shrink, options.shrink_seconds);
   run->add_flag("--timeline", options.timeline, "Print the timeline even if the run passes");
   run->callback([asked, &call] {
-    call.run = [asked, &call] { return run_with_lua(call.of, asked->run.scenario, asked->run, run_sim_run_command); };
+    call.run = [asked, &call] { return run_with_code(call.of, asked->run.scenario, asked->run, run_sim_run_command); };
   });
 
   add_explore(*sim, call);
@@ -157,8 +177,9 @@ void add_sim_commands(CLI::App& app, invocation& call) {
 
   auto* list = sim->add_subcommand("list", "List the shipped scenarios");
   list->add_flag("--json", asked->list_json, "Print the result as JSON");
-  list->callback(
-      [asked, &call] { call.run = [asked] { return run_sim_list_command(asked->run.hosted, asked->list_json); }; });
+  list->add_option("--config", options.code.config_file,
+                   "A node's config: list only the scenarios of its applications");
+  list->callback([asked, &call] { call.run = [asked, &call] { return list_sim_scenarios(call.of, *asked); }; });
 
   auto& hunt = asked->mutants;
   auto* mutants = sim->add_subcommand("mutants", "Look for deliberate bugs, in a build that has them");
@@ -173,14 +194,10 @@ void add_sim_commands(CLI::App& app, invocation& call) {
 
   auto* check = sim->add_subcommand("check", "Validate a scenario and report every problem");
   check->add_option("scenario", options.scenario, "A file, or the name of a shipped one")->required();
-  for (auto* command : {run, check})
-    command
-        ->add_option("--lua", options.lua_files,
-                     "A Lua file with additional definitions for the nodes; docs/develop/lua.md")
-        ->allow_extra_args(false);
+  for (auto* command : {run, check}) add_code_options(*command, options.code);
   for (auto* command : {run, check}) add_apps_option(*command, call.of);
   check->callback([asked, &call] {
-    call.run = [asked, &call] { return run_with_lua(call.of, asked->run.scenario, asked->run, check_sim_scenario); };
+    call.run = [asked, &call] { return run_with_code(call.of, asked->run.scenario, asked->run, check_sim_scenario); };
   });
 }
 

@@ -42,7 +42,7 @@ result<void> typescript_builder::write_sdk(source_stamps stamps, const std::stri
   std::error_code ignored;
   if (stamps == sdk_inputs_ && std::filesystem::exists(sdk_path(), ignored)) return {};
   const auto generated = scratch_dir + "/" + sdk_file;
-  BV_TRY(run_step("`bv handler ts`", {.arguments = {"handler", "ts", "--config", config_file, "--out", generated}}));
+  BV_TRY(run_step("`bv handler ts`", {.arguments = {"handler", "ts", "--config", config_, "--out", generated}}));
   BV_TRY(install_generated(generated, sdk_path()));
   sdk_inputs_ = std::move(stamps);
   return {};

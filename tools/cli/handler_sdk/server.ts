@@ -115,7 +115,7 @@ function listenOnSocket(server: Server, path: string): Server {
 
 /**
  * Serves the definitions on a port, by default 7100 on 127.0.0.1, or on a Unix socket. If the program was started with
- * `--write-manifest FILE`, it writes the manifest and exits instead.
+ * `--write-manifest FILE`, it writes the manifest and exits instead. In the simulator, the server does not listen.
  */
 export function serve(
   definitions: readonly Definition[],
@@ -129,6 +129,11 @@ export function serve(
     if (file) writeFileSync(file, manifestOf(definitions));
     else console.error("--write-manifest needs the name of a file");
     process.exit(file ? 0 : 2);
+  }
+  const simulator = Reflect.get(globalThis, Symbol.for("bitvelocity.simulator")) as ((respond: typeof handle) => void) | undefined;
+  if (simulator) {
+    simulator(handle);
+    return createServer();
   }
   const server = createServer((request, response) => {
     const chunks: Buffer[] = [];

@@ -7,9 +7,9 @@ foreach directory, names : {
   'lua': ['README.md', 'gitignore', 'luarc.json', 'node.toml', 'sim/bookings.toml', 'src/booking.lua', 'src/confirmation.lua', 'src/main.lua',
     'src/my_bookings.lua', 'tests/booking_test.lua', 'types/aggregates.lua', 'types/read_models.lua', 'types/sagas.lua', 'types/tests.lua',
     'types/values.lua'],
-  'typescript': ['README.md', 'contracts/booking.capnp', 'contracts/types.capnp', 'gitignore', 'node.toml', 'package.json', 'src/booking.ts',
-    'src/confirmation.ts', 'src/main.ts', 'src/my_bookings.ts', 'tests/booking.test.ts', 'tests/crash.test.ts', 'tests/service.ts',
-    'tests/tsconfig.json', 'tsconfig.json'],
+  'typescript': ['README.md', 'contracts/booking.capnp', 'contracts/types.capnp', 'gitignore', 'node.toml', 'package.json', 'sim/bookings.toml',
+    'src/booking.ts', 'src/confirmation.ts', 'src/main.ts', 'src/my_bookings.ts', 'tests/booking.test.ts', 'tests/crash.test.ts',
+    'tests/service.ts', 'tests/tsconfig.json', 'tsconfig.json'],
 }
   foreach name : names
     template += files(directory / name)

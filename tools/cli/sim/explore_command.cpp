@@ -9,6 +9,7 @@
 #include <cstdio>
 #include <cstring>
 #include <filesystem>
+#include <functional>
 #include <random>
 #include <thread>
 #include <utility>
@@ -25,7 +26,8 @@
 namespace bv::tools {
 namespace {
 
-constexpr std::chrono::seconds finding_shrink_time_max{60}, total_shrink_time_max{300};
+/// All findings together are shrunk for at most this multiple of the time for one.
+constexpr int shrink_times_max = 5;
 /// A run that blocks uses no CPU. It is ended after this multiple of its CPU limit in real time.
 constexpr unsigned real_seconds_per_cpu_second = 15;
 
@@ -53,22 +55,28 @@ result<sim::campaign_options> explore_campaign(const sim_explore_options& option
 /// With the name under which the program was started, because a user's domains are only in that program.
 std::string finding_replay_command(const sim_explore_options& options, const sim::explorer::finding& found) {
   if (found.file.empty()) return {};
-  auto command = sim_run_words(program_invocation_name, found.file, options.lua_files);
+  auto command = sim_run_words(program_invocation_name, found.file, options.code);
   if (!options.plant.empty()) command.append(" --plant ").append(options.plant);
   return command + " --timeline";
 }
 
-result<void> shrink_findings(sim::explorer::search_summary& summary, const sim::campaign_options& campaign,
-                             bool shrinks) {
+std::string finding_inspect_command(const sim_explore_options& options, const sim::explorer::finding& found) {
+  if (found.file.empty() || !can_inspect(found.invariant, options.plant)) return {};
+  return inspect_words(program_invocation_name, found.file, options.code);
+}
+
+result<void> shrink_findings(sim::explorer::search_summary& summary, const sim::explorer::search_options& search,
+                             const sim_explore_options& options) {
   using std::chrono::steady_clock;
-  const auto all_until = steady_clock::now() + total_shrink_time_max;
+  const std::chrono::duration<double> time_max(options.shrink_seconds);
+  const auto all_until = steady_clock::now() + shrink_times_max * time_max;
   for (auto& found : summary.findings) {
-    if (explore_interrupted()) break;
+    if (search.interrupted()) break;
     if (found.known || found.file.empty()) continue;
-    if (shrinks) std::fprintf(stderr, "shrinking %s; Ctrl-C skips this\n", found.file.c_str());
-    const auto until = std::min(all_until, steady_clock::now() + finding_shrink_time_max);
-    const auto stops = [&] { return !shrinks || explore_interrupted() || steady_clock::now() > until; };
-    BV_TRY(sim::explorer::shrink_finding(found, campaign, stops, explore_interrupted));
+    if (options.shrink) std::fprintf(stderr, "shrinking %s; Ctrl-C skips this\n", found.file.c_str());
+    const auto until = std::min(all_until, steady_clock::now() + time_max);
+    const auto stops = [&] { return !options.shrink || search.interrupted() || steady_clock::now() > until; };
+    BV_TRY(sim::explorer::shrink_finding(found, search.campaign, stops, search.interrupted));
   }
   return {};
 }
@@ -83,19 +91,20 @@ result<sim::explorer::search_options> search_options_of(const sim_explore_option
     BV_ASSIGN(workload, find_scenario(options.hosted, options.workload));
   }
   const bool limited = options.minutes > 0 || options.cpu_seconds > 0 || options.runs > 0;
-  return sim::explorer::search_options{.hosted = options.hosted,
-                                       .domains = options.domains,
-                                       .workload = std::move(workload),
-                                       .method = method,
-                                       .seed = options.seed ? *options.seed : std::random_device()(),
-                                       .limits = {.seconds = 60 * (limited ? options.minutes : 1),
-                                                  .cpu_seconds = options.cpu_seconds,
-                                                  .runs = options.runs,
-                                                  .stop_at_first = options.stop_at_first},
-                                       .campaign = std::move(campaign),
-                                       .state_folder = options.keep_state ? options.state_folder : "",
-                                       .out_folder = options.out_folder,
-                                       .interrupted = explore_interrupted};
+  return sim::explorer::search_options{
+      .hosted = options.hosted,
+      .domains = options.domains,
+      .workload = std::move(workload),
+      .method = method,
+      .seed = options.seed ? *options.seed : std::random_device()(),
+      .limits = {.seconds = 60 * (limited ? options.minutes : 1),
+                 .cpu_seconds = options.cpu_seconds,
+                 .runs = options.runs,
+                 .stop_at_first = options.stop_at_first},
+      .campaign = std::move(campaign),
+      .state_folder = options.keep_state ? options.state_folder : "",
+      .out_folder = options.out_folder,
+      .interrupted = [&options] { return explore_interrupted() || !options.code.check_handler(); }};
 }
 
 /// Whether there is a finding.
@@ -119,16 +128,20 @@ result<bool> explore_and_report(const sim_explore_options& options) {
 
   // A user who ends the search at a finding still wants it shrunk.
   if (explore_signal == SIGINT) explore_signal = 0;
-  const auto shrinking = shrink_findings(*summary, request.campaign, options.shrink);
+  const auto shrinking = shrink_findings(*summary, request, options);
   const sim::explorer::replay_command_of replay = [&](const sim::explorer::finding& found) {
     return finding_replay_command(options, found);
   };
   const auto report = (std::filesystem::path(options.out_folder) / "report.html").string();
   const auto reporting = sim::explorer::replace_file(report, sim::explorer::render_report(*summary, replay));
-  (options.json ? print_search_json : print_search_text)(*summary, replay, report);
+  if (options.json)
+    print_search_json(*summary, replay, report);
+  else
+    print_search_text(*summary, replay, std::bind_front(finding_inspect_command, std::cref(options)), report);
   if ((std::fflush(stdout) != 0 || std::ferror(stdout) != 0) && errno != EPIPE)
     return failure(error_kind::unavailable, "file_unwritable", std::strerror(errno), "standard output");
   // These errors come last, so that the findings are printed in any case.
+  if (!explore_interrupted()) BV_TRY(options.code.check_handler());  // a service manager signals the handler too
   if (summary->problem) return failure(*summary->problem);
   if (!shrinking) return failure(shrinking.error());
   if (!reporting) return failure(reporting.error());

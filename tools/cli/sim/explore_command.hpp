@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "sagas/engine/domain_list.hpp"
+#include "tools/cli/sim/user_code.hpp"
 
 namespace bv::tools {
 
@@ -14,7 +15,7 @@ inline constexpr std::string_view default_strategy = "bandit";
 
 struct sim_explore_options {
   domain_list hosted;
-  std::vector<std::string> lua_files;  ///< already part of `hosted`; for the replay command
+  user_code code;  ///< already part of `hosted`
   std::vector<std::string> domains;
   std::string workload;  ///< a scenario, as for `bv sim run`; empty: the domains' own
   std::string strategy = std::string(default_strategy);
@@ -24,6 +25,7 @@ struct sim_explore_options {
   unsigned jobs = 0;                  ///< 0: one for each core
   std::optional<std::uint64_t> seed;  ///< empty: a random one
   std::string plant;                  ///< the name of a mutant
+  double shrink_seconds = 60;         ///< for each finding
   std::string state_folder = ".bv-explore/state";
   std::string out_folder = ".bv-explore";
   bool keep_state = true, shrink = true, stop_at_first = false, json = false;

@@ -60,7 +60,7 @@ void explore_progress::show(const sim::explorer::search_summary& state) {
 }
 
 void print_search_text(const sim::explorer::search_summary& summary, const sim::explorer::replay_command_of& replay,
-                       const std::string& report) {
+                       const sim::explorer::replay_command_of& inspect, const std::string& report) {
   for (const auto& found : summary.findings) {
     std::printf("\n%s%s: %s\n", found.invariant.c_str(), found.known ? " (found before)" : "",
                 repl::harmless(found.what, repl::line_breaks::kept).c_str());
@@ -69,6 +69,7 @@ void print_search_text(const sim::explorer::search_summary& summary, const sim::
     std::printf("  scenario: %s (%zu of %zu steps and faults%s)\n", found.file.c_str(), sim::size_of(found.failing),
                 found.size, found.reproduced ? "" : "; no replay has confirmed it");
     std::printf("  replay: %s\n", replay(found).c_str());
+    if (const auto command = inspect(found); !command.empty()) std::printf("  inspect: %s\n", command.c_str());
   }
   std::printf("\n%lu runs in %.1f CPU seconds%s; findings: %zu\n", summary.runs, summary.cpu_seconds,
               summary.interrupted ? ", then interrupted" : "", summary.findings.size());

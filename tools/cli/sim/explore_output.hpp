@@ -25,7 +25,7 @@ class explore_progress {
 
 /// These print the result on standard output. `report` is the path of the HTML page.
 void print_search_text(const sim::explorer::search_summary& summary, const sim::explorer::replay_command_of& replay,
-                       const std::string& report);
+                       const sim::explorer::replay_command_of& inspect, const std::string& report);
 void print_search_json(const sim::explorer::search_summary& summary, const sim::explorer::replay_command_of& replay,
                        const std::string& report);
 

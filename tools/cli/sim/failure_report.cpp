@@ -7,6 +7,7 @@
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
+#include <optional>
 #include <sstream>
 
 #include "protocols/command_line/text/plain_text.hpp"
@@ -25,10 +26,7 @@
 namespace bv::tools {
 namespace {
 
-using namespace std::chrono_literals;
-
 constexpr std::uint64_t shrink_trials_max = 1500;
-constexpr auto shrink_time_max = 60s;
 /// The end of a long timeline is what a terminal can hold; the HTML page has all of it.
 constexpr std::size_t lines_told_max = 120;
 /// With all lines beside them, and as texts within JSON, they stay below what the console opens.
@@ -43,10 +41,15 @@ sim::plan failed_plan(const told_run& about) {
 }
 
 std::string replay_command(const told_run& about) {
-  return sim_run_words("bv", about.options.scenario, about.options.lua_files) + apps_words(about.options.hosted) +
+  return sim_run_words("bv", about.options.scenario, about.options.code) + apps_words(about.options.hosted) +
          " --seed " + std::to_string(about.outcome.seed) +
          (about.options.tier.empty() ? "" : " --tier " + about.options.tier) +
          (about.options.plant.empty() ? "" : " --plant " + about.options.plant);
+}
+
+std::string inspect_command(const told_run& about) {
+  return inspect_words("bv", about.options.scenario, about.options.code) + apps_words(about.options.hosted) +
+         " --seed " + std::to_string(about.outcome.seed);
 }
 
 /// Every line is indented, so that none of a message can be taken for a verdict.
@@ -66,21 +69,23 @@ bool write_report(const std::filesystem::path& to, const std::string& text) {
 /// Makes the plan smaller; progress on a line of its own if somebody watches.
 sim::shrunk make_smaller(const told_run& about, const sim::plan& from) {
   const auto& invariant = about.outcome.violations.front().invariant;
-  const auto until = std::chrono::steady_clock::now() + shrink_time_max;
+  const auto until = std::chrono::steady_clock::now() + std::chrono::duration<double>(about.options.shrink_seconds);
+  const auto interrupted = [&] { return sim::deferred_termination::pending() || !about.options.code.check_handler(); };
   const bool watched = ::isatty(STDERR_FILENO) != 0;
   auto made =
       sim::shrink(from,
                   [&](const sim::plan& smaller) {
-                    if (std::chrono::steady_clock::now() > until) return false;
                     const auto outcome = sim::run_plan(smaller, about.campaign);
-                    return outcome && outcome->breaks(invariant);
+                    return outcome && outcome->breaks(invariant) && !interrupted();
                   },
                   {.trials_max = shrink_trials_max,
                    .keep_workload = invariant == "awaited" || invariant == "expected",
-                   .on_progress = [&](std::uint64_t trials, std::size_t size) {
-                     if (watched)
-                       std::fprintf(stderr, "\rshrinking: %zu steps and faults left after %lu runs ", size, trials);
-                   }});
+                   .on_progress =
+                       [&](std::uint64_t trials, std::size_t size) {
+                         if (watched)
+                           std::fprintf(stderr, "\rshrinking: %zu steps and faults left after %lu runs ", size, trials);
+                       },
+                   .stops = [&] { return interrupted() || std::chrono::steady_clock::now() > until; }});
   if (watched) std::fprintf(stderr, "\n");
   return made;
 }
@@ -144,6 +149,9 @@ void write_page(const told_run& about, const std::string& file) {
 }  // namespace
 
 void tell_failure(const told_run& about) {
+  // A signal ends the shrinking at once, and the process after the best result has been written.
+  std::optional<sim::deferred_termination> until_written(std::in_place);
+  const auto& invariant = about.outcome.violations.front().invariant;
   const bool text = !about.options.json;
   auto shown = failed_plan(about);
   if (text) {
@@ -152,11 +160,11 @@ void tell_failure(const told_run& about) {
     std::printf(", violates these invariants:\n");
     for (const auto& one : about.outcome.violations) print_indented(one.invariant + ": " + one.what);
     std::printf("replay: %s\n", replay_command(about).c_str());
+    if (can_inspect(invariant, about.options.plant)) std::printf("inspect: %s\n", inspect_command(about).c_str());
     std::fflush(stdout);
   }
   std::string smaller;
   // A recording has no reactions. It would still miss its expectations without the commands that start its sagas.
-  const auto& invariant = about.outcome.violations.front().invariant;
   const bool shrinks = about.options.shrink && (shown.reactions || (invariant != "expected" && invariant != "awaited"));
   if (shrinks) {
     const auto before = size_of(shown);
@@ -171,6 +179,8 @@ void tell_failure(const told_run& about) {
       std::printf("shrunk: %s (%zu of %zu steps and faults remain, after %lu runs%s)\n", file.c_str(), size_of(shown),
                   before, made.trials, made.complete ? "" : "; could be smaller still");
   }
+  std::fflush(stdout);
+  until_written.reset();
   const auto made = render(about, shown, smaller);
   if (text) std::printf("%s%s", shrinks ? "timeline of the shrunk run:\n" : "timeline:\n", made.text.c_str());
   write_page(about, made.file);

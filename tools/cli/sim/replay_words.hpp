@@ -3,11 +3,11 @@
 
 #include <string>
 #include <string_view>
-#include <vector>
 
 #include "base/text/shell_word.hpp"
 #include "base/text/split.hpp"
 #include "sagas/engine/apps/app_choice.hpp"
+#include "tools/cli/sim/user_code.hpp"
 
 namespace bv::tools {
 
@@ -25,12 +25,26 @@ inline std::string apps_words(const domain_list& hosted) {
   return " --apps " + (choice.on.empty() ? "none" : join(choice.on, ","));
 }
 
-/// `PROGRAM sim run SCENARIO --lua FILE …`
-inline std::string sim_run_words(const std::string& program, const std::string& scenario,
-                                 const std::vector<std::string>& lua_files) {
-  auto command = path_word(program) + " sim run " + path_word(scenario);
-  for (const auto& file : lua_files) command.append(" --lua ").append(path_word(file));
-  return command;
+/// ` --config FILE --lua FILE …`
+inline std::string code_words(const user_code& code) {
+  auto words = code.config_file.empty() ? "" : " --config " + path_word(code.config_file);
+  for (const auto& file : code.lua_files) words.append(" --lua ").append(path_word(file));
+  return words;
+}
+
+/// `PROGRAM sim run SCENARIO --config FILE --lua FILE …`
+inline std::string sim_run_words(const std::string& program, const std::string& scenario, const user_code& code) {
+  return path_word(program) + " sim run " + path_word(scenario) + code_words(code);
+}
+
+/// `PROGRAM repl --sim SCENARIO --config FILE --lua FILE … --to-violation`
+inline std::string inspect_words(const std::string& program, const std::string& scenario, const user_code& code) {
+  return path_word(program) + " repl --sim " + path_word(scenario) + code_words(code) + " --to-violation";
+}
+
+/// The REPL cannot plant a mutant, and would not survive a run that crashes or hangs.
+inline bool can_inspect(std::string_view invariant, std::string_view planted) {
+  return planted.empty() && invariant != "crashes" && invariant != "ends";
 }
 
 }  // namespace bv::tools

@@ -163,6 +163,7 @@ int run_sim_run_command(const sim_run_options& options) {
   std::vector<sim::seed_outcome> outcomes;
   std::optional<sim::seed_outcome> worst;  ///< the first that is not as expected
   const auto ran = run_seeds(*scenario, *seeds, *campaign, [&](const sim::seed_outcome& outcome) {
+    if (!options.code.check_handler()) return false;
     sum.add(*scenario, outcome);
     outcomes.push_back(outcome);
     if (options.json) print_verdict(*scenario, outcome, true);  // in order of seeds
@@ -170,6 +171,7 @@ int run_sim_run_command(const sim_run_options& options) {
     return true;
   });
   if (!ran) return wrong(ran.error());
+  if (const auto running = options.code.check_handler(); !running) return wrong(running.error());
   if (worst && !worst->ok())
     tell_failure({*scenario, *worst, options, *campaign});
   else if (!outcomes.empty())

@@ -2,9 +2,9 @@
 
 #include <cstdint>
 #include <string>
-#include <vector>
 
 #include "sagas/engine/domain_list.hpp"
+#include "tools/cli/sim/user_code.hpp"
 
 namespace bv::tools {
 
@@ -19,8 +19,9 @@ struct sim_run_options {
   std::string out_folder = ".";  ///< where a shrunk scenario goes
   bool json = false;             ///< one JSON object a line instead of text
   bool shrink = true;
-  bool timeline = false;               ///< print the timeline of a run that went well, too
-  std::vector<std::string> lua_files;  ///< already part of `hosted`; for the replay command
+  double shrink_seconds = 60;
+  bool timeline = false;  ///< print the timeline of a run that went well, too
+  user_code code;         ///< already part of `hosted`
 };
 
 /// `bv sim run`: replays a scenario under one seed or many. Prints a verdict a seed; of the

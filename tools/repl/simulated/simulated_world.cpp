@@ -69,6 +69,11 @@ std::unique_ptr<rpc::node_client> simulated_world::connect(std::string principal
   return std::make_unique<simulated_client>(simulated_place{what_, *run_, events_, over_}, std::move(principal));
 }
 
+void simulated_world::drive(const std::function<void(sim::runner&)>& advance) {
+  advance(*run_);
+  told_ = run_->what_happened().lines().size();
+}
+
 duration simulated_world::since_begin() const { return run_->where().time().now() - began_; }
 
 std::chrono::steady_clock::time_point simulated_world::now() const {

@@ -21,6 +21,8 @@ class simulated_world final : public session_time {
 
   /// Must go before the world.
   [[nodiscard]] std::unique_ptr<rpc::node_client> connect(std::string principal);
+  /// Lets `advance` move the run. Scripts are not told the timeline entries of that time.
+  void drive(const std::function<void(sim::runner&)>& advance);
   /// What scripts find as `sim`.
   [[nodiscard]] session_extension extension();
 

@@ -1,2 +1,3 @@
 # `bv` nodes as processes of ours, for tools that start several.
-own_sources += files('child_process.cpp', 'process_cluster.cpp', 'reserved_port.cpp')
+host_sources += files('child_process.cpp')
+own_sources += files('process_cluster.cpp', 'reserved_port.cpp')

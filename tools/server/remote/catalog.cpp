@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <utility>
 
 #include "base/signature.hpp"
@@ -62,7 +63,10 @@ void catalog::fill(const std::vector<domain>& all) {
     views.insert(views.end(), hosted.views.begin(), hosted.views.end());
     for (const auto& saga : hosted.definitions) domains_of_sagas_.emplace(saga.name, hosted.name);
     for (const auto& type : hosted.aggregates) {
-      const bool remote = dynamic_cast<const runtime::remote_type*>(type.get()) != nullptr;
+      // In the simulator, a remote aggregate is known only by its kept contract.
+      const bool remote =
+          dynamic_cast<const runtime::remote_type*>(type.get()) != nullptr ||
+          std::ranges::any_of(owners_, [&](const auto& kept) { return kept.get() == &type->contract(); });
       aggregates.try_emplace(type->contract().name(), type->contract(), remote);
       if (!remote) keep(type);
     }

@@ -83,6 +83,7 @@ struct handler_context {
   std::shared_ptr<const catalog> known;
   /// As handler_link::send(). It owns the link, so a callback of a call must not own the context.
   std::function<void(json_call, runtime::remote_type::outcome_handler)> send;
+  bool is_synchronous = false;  ///< `send` has the outcome before it returns
 
   /// Sends a json_call. `read` turns its result into a result<Response>; it and `done` run on any thread.
   template <class Response, class Read>

@@ -7,6 +7,7 @@
 #include "tools/server/remote/remote_view.hpp"
 
 #include <algorithm>
+#include <array>
 #include <atomic>
 #include <map>
 #include <mutex>
@@ -259,10 +260,16 @@ class remote_projection final : public runtime::projection {
   std::vector<runtime::event_interest> interests() const override { return view_->interests; }
   runtime::event_order order() const override { return view_->order; }
   bool handles_deletion() const override { return view_->handles_deletion; }
-  bool is_remote() const override { return true; }
+  bool is_remote() const override { return !view_->context.is_synchronous; }
 
-  result<void> apply(const runtime::logged_event&, runtime::projection_rows&) const override {
-    return failure(error_kind::unavailable, "handler_unavailable", "only a node can call a remote handler");
+  result<void> apply(const runtime::logged_event& event, runtime::projection_rows& rows) const override {
+    if (is_remote())
+      return failure(error_kind::unavailable, "handler_unavailable", "only a node can call a remote handler");
+    handler_page page(view_, std::array{&event}, [] {});
+    for (bool computed = false; !computed;) {
+      BV_ASSIGN(computed, page.advance(rows));
+    }
+    return page.apply(event, rows);
   }
   std::unique_ptr<runtime::remote_page> open_page(std::span<const runtime::logged_event* const> events,
                                                   const std::function<void()>& wake) const override {

@@ -133,8 +133,29 @@ result<std::shared_ptr<handler_link>> make_link(const remote_settings& chosen, c
       link_options{chosen.timeout, chosen.connections, chosen.authority, std::move(digest), handler, notes});
 }
 
-/// No handler is asked anything: a node starts without them.
-result<tools::loaded_domains> load_remote(const remote_settings& chosen, const runtime::note_handler& notes) {
+using call_sender = decltype(handler_context::send);
+
+call_sender sender_for(std::shared_ptr<handler_link> link) {
+  return [link = std::move(link)](json_call call, runtime::remote_type::outcome_handler done) {
+    link->send({nullptr, std::move(call), [done = std::move(done)](result<runtime::remote_outcome> outcome) {
+                  // The link's own message is advice for the sender of a command.
+                  if (!outcome && outcome.error().code == "handler_unavailable")
+                    outcome.error().message = "the handler is not responding, or its response is invalid";
+                  done(std::move(outcome));
+                }});
+  };
+}
+
+call_sender sender_for(const synchronous_handler& handler, std::string digest) {
+  return [send = handler.call, digest = std::move(digest)](json_call call,
+                                                           const runtime::remote_type::outcome_handler& done) {
+    done(send(std::move(call), digest).map([] { return runtime::remote_outcome{}; }));
+  };
+}
+
+/// No handler is asked anything: a node starts without them. `synchronous` replaces the links, unless it is null.
+result<tools::loaded_domains> load_remote(const remote_settings& chosen, const runtime::note_handler& notes,
+                                          const synchronous_handler* synchronous = nullptr) {
   tools::loaded_domains loaded;
   BV_ASSIGN(const auto types, declared_types::read(chosen.contracts));
   if (chosen.aggregates.empty() && chosen.manifests.empty()) return loaded;
@@ -145,15 +166,8 @@ result<tools::loaded_domains> load_remote(const remote_settings& chosen, const r
   for (const auto& [file, handler] : chosen.manifests) {
     BV_ASSIGN(const auto read, manifest::read(file));
     BV_ASSIGN(links[handler], make_link(chosen, handler, notes, read->digest()));
-    const auto send = [link = links[handler]](json_call call, runtime::remote_type::outcome_handler done) {
-      link->send({nullptr, std::move(call), [done = std::move(done)](result<runtime::remote_outcome> outcome) {
-                    // The link's own message is advice for the sender of a command.
-                    if (!outcome && outcome.error().code == "handler_unavailable")
-                      outcome.error().message = "the handler is not responding, or its response is invalid";
-                    done(std::move(outcome));
-                  }});
-    };
-    BV_ASSIGN(auto saga_domains, read->declare({types, known, send}, shared));
+    const auto send = synchronous ? sender_for(*synchronous, read->digest()) : sender_for(links[handler]);
+    BV_ASSIGN(auto saga_domains, read->declare({types, known, send, synchronous != nullptr}, shared));
     std::ranges::move(saga_domains, std::back_inserter(loaded.domains));
     manifests.push_back(read);
   }
@@ -164,8 +178,9 @@ result<tools::loaded_domains> load_remote(const remote_settings& chosen, const r
     if (!link) {
       BV_ASSIGN(link, make_link(chosen, one.handler, notes));
     }
-    shared.aggregates.push_back(
-        std::make_shared<linked_type>(one, std::make_shared<handlers_contract>(std::move(contract)), link));
+    const auto seen = std::make_shared<handlers_contract>(std::move(contract));
+    shared.aggregates.push_back(synchronous ? synchronous->make_type(seen, one.revision)
+                                            : std::make_shared<linked_type>(one, seen, link));
   }
   loaded.domains.push_back(std::move(shared));
   loaded.health_checks.reserve(links.size());
@@ -209,6 +224,18 @@ tools::domain_source source() {
           .load = [](const tools::node_config& config, const std::vector<domain>&,
                      const runtime::note_handler& notes) { return load_remote(config.of<remote_settings>(), notes); },
           .files = files_of};
+}
+
+named_handlers handlers_of(const tools::node_config& config) {
+  const auto& chosen = config.of<remote_settings>();
+  named_handlers named{{}, chosen.manifests.empty() ? "" : chosen.manifests.front().file, chosen.timeout};
+  for (const auto& aggregate : chosen.aggregates) named.addresses.insert(aggregate.handler);
+  for (const auto& listed : chosen.manifests) named.addresses.insert(listed.handler);
+  return named;
+}
+
+result<tools::loaded_domains> load_synchronous(const tools::node_config& config, const synchronous_handler& handler) {
+  return load_remote(config.of<remote_settings>(), {}, &handler);
 }
 
 result<handler_types> load_handler_types(const tools::program& program, tools::node_config config) {

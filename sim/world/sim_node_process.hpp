@@ -10,8 +10,8 @@
 #include "sim/plan/code_services.hpp"
 #include "sim/plan/primary_service.hpp"
 #include "sim/plan/scenario/services.hpp"
-#include "sim/world/region/node_region.hpp"
 #include "sim/world/code_steps/scripted_code.hpp"
+#include "sim/world/region/node_region.hpp"
 #include "sim/world/sim_node.hpp"
 
 namespace bv::sim {

@@ -20,14 +20,18 @@ bool has_passed(sim::world& world, timestamp moment) {
   return (!next || *next > moment) && std::ranges::all_of(world.nodes(), [](const auto& node) { return node->idle(); });
 }
 
-std::string advance_to_violation(sim::runner& run, const sim::violation& wanted, std::uint64_t steps_max) {
+/// `length`: the virtual time of the whole run.
+std::string advance_to_violation(sim::runner& run, const sim::violation& wanted, duration length,
+                                 std::uint64_t steps_max) {
   const auto began = run.where().time().now();
+  const bool names_earlier_time = wanted.at < began + length;
   const auto is_reported = [&] {
     return std::ranges::count(run.violations(), wanted.invariant, &sim::violation::invariant) > 0;
   };
   // The REPL has no limit of steps, so it does not report `runaway`.
   const auto is_reached = [&] {
-    return has_passed(run.where(), wanted.at) || (wanted.invariant == "runaway" && run.where().steps() > steps_max);
+    return (names_earlier_time && has_passed(run.where(), wanted.at)) ||
+           (wanted.invariant == "runaway" && run.where().steps() > steps_max);
   };
   run.advance_to_pause([&] { return is_reported() || is_reached(); });
 
@@ -62,7 +66,9 @@ result<world_at_violation> open_at_violation(const sim::scenario& scenario, std:
   failing.where.tier = tier;
   world_at_violation opened;
   BV_ASSIGN(opened.world, simulated_world::begin(failing));
-  opened.world->drive([&](sim::runner& run) { opened.report = advance_to_violation(run, *wanted, failing.steps_max); });
+  opened.world->drive([&](sim::runner& run) {
+    opened.report = advance_to_violation(run, *wanted, outcome.virtual_time, failing.steps_max);
+  });
   return opened;
 }
 

@@ -4,7 +4,7 @@ unit_tests += {'remote': {'program': 'tools', 'suite': 'tools',
 # With real processes. The example in TypeScript needs its compiler.
 remote_modules = custom_target('remote_modules', kwargs: npm_modules, input: ['../../../../protocols/web/package.json', '../../../../protocols/web/package-lock.json'])
 remote_environment = {'BV_BINARY': bv.full_path(), 'BV_NPM_MODULES': meson.current_build_dir() / 'node_modules', 'PYTHONDONTWRITEBYTECODE': '1'}
-foreach script : ['../../../e2e/remote_test.py', '../../../e2e/remote_faults_test.py']
+foreach script : ['../../../e2e/remote_test.py', '../../../e2e/remote_faults_test.py', '../../../e2e/sim_typescript_test.py']
   test('e2e ' + fs.stem(script), python, args: files(script), suite: ['e2e', 'bare'],
     depends: [bv, remote_modules], timeout: 300, env: remote_environment)
 endforeach

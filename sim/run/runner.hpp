@@ -37,6 +37,8 @@ class runner {
   void advance_to(timestamp limit);
   /// Until chaos_ends(), or until the last decision of the options' client source if that is later.
   void run_chaos_phase();
+  /// After begin(), runs as run() does, until `pauses` stays true or only the final checks are left.
+  void advance_to_pause(std::function<bool()> pauses);
   /// One more fault, now.
   void strike(const fault& one) {
     struck_ = true;
@@ -58,6 +60,7 @@ class runner {
   result<void> prepare();
   bool put_props();
   void let_loose();
+  void heal();
   /// Whether everything came to rest.
   bool settle();
   void audit_timers(timestamp healthy_since);
@@ -127,6 +130,7 @@ class runner {
   scoreboard board_;
   std::vector<observed_record> records_;  ///< in commit order, without those that a restore discarded
   std::set<std::string> handler_failures_;
+  std::function<bool()> pauses_;  ///< null outside advance_to_pause()
   timestamp began_;
   std::uint64_t next_sample_ = 0;
   std::size_t told_ = 0;  ///< violations that are in the trace

@@ -30,7 +30,7 @@ polyline { stroke: #2b7bd6; stroke-width: 2 }
 <h1>Explorer report</h1>
 <p>Strategy {}, seed {}: {} runs in {} CPU seconds{}. Earlier searches made {} runs.</p>
 {}<h2>Findings</h2>
-{}{}</html>
+{}{}{}</html>
 )";
 
 /// The plot area is 600 by 200, with its origin at (70, 210).
@@ -70,6 +70,19 @@ html findings_section(const search_summary& summary, const replay_command_of& re
   return section;
 }
 
+html untested_section(const search_summary& summary) {
+  html section;
+  const auto& parts = summary.untested;
+  for (auto part = parts.begin(); part != parts.end();) {
+    html items;
+    const auto kind = part->of;
+    for (; part != parts.end() && part->of == kind; ++part)
+      items += html::of("<li>{}</li>\n", {visible_line(describe(*part))});
+    section += html::of("<h2>{}</h2>\n<ul>\n{}</ul>\n", {untested_heading(kind), items});
+  }
+  return section;
+}
+
 html coverage_section(const search_summary& summary) {
   if (summary.probe_runs.empty() || summary.samples.empty()) return {};
   html unreached, reached;
@@ -96,7 +109,7 @@ std::string render_report(const search_summary& summary, const replay_command_of
   return html::of(report_markup, {strategy_name(summary.method), std::to_string(summary.seed),
                                   std::to_string(summary.runs), rounded_text(summary.cpu_seconds),
                                   summary.interrupted ? ", then interrupted" : "", std::to_string(summary.earlier_runs),
-                                  warnings, findings_section(summary, replay), coverage_section(summary)})
+                                  warnings, findings_section(summary, replay), untested_section(summary), coverage_section(summary)})
       .markup();
 }
 

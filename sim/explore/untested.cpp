@@ -1,7 +1,7 @@
 #include "sim/explore/untested.hpp"
 
 #include <algorithm>
-#include <set>
+#include <array>
 #include <utility>
 
 #include "sagas/engine/domain.hpp"
@@ -99,6 +99,22 @@ void add_untested(std::vector<untested_part>& parts, const sagas::definition& sa
 }
 
 }  // namespace
+
+std::string_view untested_kind_name(untested_part::kind of) {
+  constexpr std::array<std::string_view, 5> names{"command", "event", "saga", "step", "compensation"};
+  return names.at(static_cast<std::size_t>(of));
+}
+
+std::string_view untested_heading(untested_part::kind of) {
+  constexpr std::array<std::string_view, 5> headings{"Commands never accepted", "Events never emitted",
+                                                     "Sagas never completed", "Saga steps never reached",
+                                                     "Compensations never run"};
+  return headings.at(static_cast<std::size_t>(of));
+}
+
+std::string describe(const untested_part& part) {
+  return part.reason.empty() ? part.name : part.name + " (" + part.reason + ")";
+}
 
 usage_counts count_usage(const observations& seen) {
   usage_counts counts;

@@ -1,7 +1,6 @@
 // A search without findings says nothing about the code that it did not reach, so it reports that code.
 #pragma once
 
-#include <array>
 #include <cstdint>
 #include <map>
 #include <string>
@@ -25,11 +24,12 @@ struct untested_part {
   std::string reason;  ///< such as a command's usual rejection; may be empty
 };
 
-/// In the order of untested_part::kind.
-inline constexpr std::array<std::string_view, 5> untested_kind_names{"command", "event", "saga", "step", "compensation"};
-inline constexpr std::array<std::string_view, 5> untested_headings{
-    "Commands never accepted", "Events never emitted", "Sagas never completed", "Saga steps never reached",
-    "Compensations never run"};
+/// "command", "event" and so on.
+std::string_view untested_kind_name(untested_part::kind of);
+/// "Commands never accepted" and so on.
+std::string_view untested_heading(untested_part::kind of);
+/// The name and the reason.
+std::string describe(const untested_part& part);
 
 /// The parts of the domains under test that no run has reached, ordered by kind. The steps of a workflow are known only
 /// if its domain's hints list them, and its compensations only once their steps have been reached.

@@ -8,6 +8,7 @@
 #include "protocols/command_line/exit_codes.hpp"
 #include "protocols/command_line/print_error.hpp"
 #include "tools/cli/bv/apps/apps_option.hpp"
+#include "tools/cli/bv/simulation/apps_under_test.hpp"
 #include "tools/cli/bv/simulation/simulated_code.hpp"
 #include "tools/cli/sim/explore_command.hpp"
 #include "tools/cli/sim/mutants_command.hpp"
@@ -42,6 +43,18 @@ int run_with_code(const program& whole, const std::string& scenario, Options opt
   }
   options.hosted = *hosted;
   return command(options);
+}
+
+int explore_with_code(const program& whole, sim_explore_options options) {
+  const auto chosen = with_simulated_apps(whole, options.workload, options.code.config_file);
+  if (!chosen) return refuse_simulation(chosen.error());
+  const auto single_apps = single_app_programs(*chosen);
+  const auto* const narrowed = smallest_sufficient(single_apps, options);
+  if (narrowed == nullptr && options.code.lua_files.empty() && options.code.config_file.empty())
+    for (const auto& single : single_apps) options.subsets.push_back(single.domains);
+  // With empty files, it would explore the built-in domains and pass.
+  return run_with_code(narrowed != nullptr ? *narrowed : whole, options.workload, options, run_sim_explore_command,
+                       !options.code.lua_files.empty());
 }
 
 int list_sim_scenarios(const program& whole, const sim_request& asked) {
@@ -113,6 +126,13 @@ void add_explore(CLI::App& sim, invocation& call) {
   explore->add_option("--runs", options.runs, "Stop after this number of runs")
       ->check(above_zero("a number of runs, such as 1000"));
   explore->add_flag("--stop-at-first", options.stop_at_first, "Stop at the first finding");
+  auto* fail_untested = explore->add_flag("--fail-untested", options.fail_untested,
+                                          "Exit with 1 if a command, event, saga step or compensation was never reached");
+  explore
+      ->add_option("--allow-untested", options.allowed_untested,
+                   "A name from the summary, or its start and *, that may stay untested; repeatable")
+      ->allow_extra_args(false)
+      ->needs(fail_untested);
   add_code_options(*explore, options.code);
   explore
       ->add_option(
@@ -137,12 +157,7 @@ void add_explore(CLI::App& sim, invocation& call) {
   add_shrink_options(*explore, options.shrink, options.shrink_seconds);
   explore->add_flag("--json", options.json, "Print the result as JSON");
   add_apps_option(*explore, call.of);
-  // With empty files, it would explore the built-in domains and pass.
-  explore->callback([asked, &call] {
-    call.run = [asked, &call] {
-      return run_with_code(call.of, asked->workload, *asked, run_sim_explore_command, !asked->code.lua_files.empty());
-    };
-  });
+  explore->callback([asked, &call] { call.run = [asked, &call] { return explore_with_code(call.of, *asked); }; });
 }
 
 }  // namespace

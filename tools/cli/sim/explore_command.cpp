@@ -14,8 +14,10 @@
 #include <thread>
 #include <utility>
 
+#include "base/text/split.hpp"
 #include "protocols/command_line/exit_codes.hpp"
 #include "protocols/command_line/print_error.hpp"
+#include "protocols/command_line/text/plain_text.hpp"
 #include "sim/explore/report.hpp"
 #include "sim/hunt/hunt.hpp"
 #include "tools/cli/sim/explore_output.hpp"
@@ -85,6 +87,8 @@ result<sim::explorer::search_options> search_options_of(const sim_explore_option
   BV_ASSIGN(const auto method, sim::explorer::strategy_named(options.strategy));
   if (options.keep_state && options.state_folder.empty())
     return failure(error_kind::invalid, "file_unwritable", "--state needs a directory; --no-state keeps no model");
+  if (options.fail_untested && !sim::explorer::uses_feedback(method))
+    return failure(error_kind::invalid, "bad_strategy", "--fail-untested needs another strategy than storms");
   BV_ASSIGN(auto campaign, explore_campaign(options));
   std::optional<sim::scenario> workload;
   if (!options.workload.empty()) {
@@ -95,6 +99,7 @@ result<sim::explorer::search_options> search_options_of(const sim_explore_option
       .hosted = options.hosted,
       .domains = options.domains,
       .workload = std::move(workload),
+.subsets = options.subsets,
       .method = method,
       .seed = options.seed ? *options.seed : std::random_device()(),
       .limits = {.seconds = 60 * (limited ? options.minutes : 1),
@@ -107,7 +112,22 @@ result<sim::explorer::search_options> search_options_of(const sim_explore_option
       .interrupted = [&options] { return explore_interrupted() || !options.code.check_handler(); }};
 }
 
-/// Whether there is a finding.
+/// Prints each untested part that the options forbid, and returns whether there is one.
+bool report_forbidden_gaps(const sim_explore_options& options, const sim::explorer::search_summary& summary) {
+  std::vector<std::string> names;
+  for (const auto& part : summary.untested) {
+    const auto allows = [&](std::string_view pattern) {
+      return pattern.ends_with('*') ? part.name.starts_with(pattern.substr(0, pattern.size() - 1)) : part.name == pattern;
+    };
+    if (options.fail_untested && std::ranges::none_of(options.allowed_untested, allows)) names.push_back(part.name);
+  }
+  if (names.empty()) return false;
+  std::fprintf(stderr, "bv sim explore: not tested: %s; search for longer, or pass --allow-untested NAME\n",
+               repl::harmless(bv::join(names, ", ")).c_str());
+  return true;
+}
+
+/// Whether there is a finding, or an untested part that the options forbid.
 result<bool> explore_and_report(const sim_explore_options& options) {
   BV_ASSIGN(auto request, search_options_of(options));
   // Fails before the search, so that no finding is lost after it.
@@ -145,7 +165,7 @@ result<bool> explore_and_report(const sim_explore_options& options) {
   if (summary->problem) return failure(*summary->problem);
   if (!shrinking) return failure(shrinking.error());
   if (!reporting) return failure(reporting.error());
-  return !summary->findings.empty();
+  return report_forbidden_gaps(options, *summary) || !summary->findings.empty();
 }
 
 }  // namespace

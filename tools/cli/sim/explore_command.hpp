@@ -15,6 +15,7 @@ inline constexpr std::string_view default_strategy = "bandit";
 
 struct sim_explore_options {
   domain_list hosted;
+  std::vector<domain_list> subsets;  ///< as for sim::search_space::create()
   user_code code;  ///< already part of `hosted`
   std::vector<std::string> domains;
   std::string workload;  ///< a scenario, as for `bv sim run`; empty: the domains' own
@@ -29,10 +30,12 @@ struct sim_explore_options {
   std::string state_folder = ".bv-explore/state";
   std::string out_folder = ".bv-explore";
   bool keep_state = true, shrink = true, stop_at_first = false, json = false;
+  bool fail_untested = false;
+  std::vector<std::string> allowed_untested;  ///< names, or prefixes with a final *
 };
 
 /// `bv sim explore`: searches for violations without a scenario, shrinks them, and writes a report. SIGINT ends the
-/// search or the shrinking, and SIGTERM or SIGHUP ends both. Exit code: 0 no finding, 1 a finding, 2 the search could
+/// search or the shrinking, and SIGTERM or SIGHUP ends both. Exit code: 0 no finding, 1 a finding or, with `fail_untested`, an untested part, 2 the search could
 /// not run, or a result could not be written.
 int run_sim_explore_command(const sim_explore_options& options);
 

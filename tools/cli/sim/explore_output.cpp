@@ -2,6 +2,7 @@
 
 #include <unistd.h>
 
+#include <algorithm>
 #include <boost/json.hpp>
 #include <cstdio>
 #include <utility>
@@ -15,11 +16,24 @@ namespace bv::tools {
 namespace {
 
 constexpr double terminal_status_seconds = 0.25, logged_status_seconds = 10;
+constexpr std::ptrdiff_t untested_shown_max = 12;  ///< of each kind
 
 boost::json::array json_list_of(const std::vector<std::string>& texts) {
   boost::json::array list;
   for (const auto& text : texts) list.emplace_back(text);
   return list;
+}
+
+void print_untested(const std::vector<sim::explorer::untested_part>& parts) {
+  for (auto first = parts.begin(); first != parts.end();) {
+    const auto last = std::find_if(first, parts.end(), [&](const auto& part) { return part.of != first->of; });
+    std::printf("%s:\n", std::string(sim::explorer::untested_heading(first->of)).c_str());
+    const auto shown_end = last - first > untested_shown_max ? first + untested_shown_max : last;
+    for (; first != shown_end; ++first)
+      std::printf("  %s\n", repl::harmless(sim::explorer::describe(*first)).c_str());
+    if (first != last) std::printf("  and %td more in the report\n", last - first);
+    first = last;
+  }
 }
 
 }  // namespace
@@ -78,6 +92,7 @@ void print_search_text(const sim::explorer::search_summary& summary, const sim::
     std::printf("states: %zu, of which %zu are new\n", summary.states, summary.new_states);
   if (const auto unreached = summary.probes(false); !unreached.empty())
     std::printf("probes never reached: %s\n", repl::harmless(bv::join(unreached, ", ")).c_str());
+  print_untested(summary.untested);
   std::printf("report: %s\n", report.c_str());
 }
 
@@ -97,6 +112,10 @@ void print_search_json(const sim::explorer::search_summary& summary, const sim::
                                               {"reproduced", found.reproduced},
                                               {"file", found.file},
                                               {"replay", replay(found)}});
+  boost::json::array untested;
+  for (const auto& part : summary.untested)
+    untested.emplace_back(boost::json::object{
+        {"kind", std::string(sim::explorer::untested_kind_name(part.of))}, {"name", part.name}, {"reason", part.reason}});
   boost::json::object probes;
   probes["reached"] = json_list_of(summary.probes(true));
   probes["never_reached"] = json_list_of(summary.probes(false));
@@ -105,6 +124,9 @@ void print_search_json(const sim::explorer::search_summary& summary, const sim::
                                   {"domains", json_list_of(summary.domains)},
                                   {"runs", summary.runs},
                                   {"invalid_plans", summary.invalid_plans},
+{"large_runs", summary.large_runs},
+{"large_cpu_seconds", summary.large_cpu_seconds},
+{"untested", std::move(untested)},
                                   {"cpu_seconds", summary.cpu_seconds},
                                   {"seconds", summary.seconds},
                                   {"states", summary.states},

@@ -109,6 +109,27 @@ steps = [
   { ask = "cart/seller-{n}", command = "addItem", optional = true, body = '{"sku": "B-{n}"}' },
 ]
 )"});
+  // Customers compete for the last unit, so that a retry or a copy of a reservation can get another response.
+  all.workloads.push_back({3, R"(
+[[shelf]]
+sku = "MUG"
+stock = 1
+
+[[client]]
+name = "rival"
+count = { min = 3, max = 4 }
+start = { min = "0s", max = "100ms" }
+steps = [
+  { ask = "inventory/MUG", command = "reserve", optional = true, copies = [1, 1, 3], body = '{"reservationId": "a-{n}", "quantity": 1}' },
+  { wait = { min = "0s", max = "150ms" } },
+  { ask = "inventory/MUG", command = "release", optional = true, body = '{"reservationId": "a-{n}"}' },
+  { wait = { min = "0s", max = "150ms" } },
+  { ask = "inventory/MUG", command = "reserve", optional = true, copies = [1, 1, 3], body = '{"reservationId": "b-{n}", "quantity": 1}' },
+  { wait = { min = "0s", max = "150ms" } },
+  { ask = "inventory/MUG", command = "release", optional = true, body = '{"reservationId": "b-{n}"}' },
+]
+)"});
+  all.timeouts = {std::chrono::days{7}};  // of the processor's authorizations
   all.storms = {"swarm", "cluster_storm", "members_storm"};
   all.props_for = sim::session_shelves;
   all.record = sim::record_order;

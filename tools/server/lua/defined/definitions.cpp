@@ -350,4 +350,16 @@ result<std::vector<domain>> definitions::domains(const std::vector<domain>& comp
   return all;
 }
 
+std::set<std::string> callable_names(const std::vector<domain>& domains) {
+  call_targets targets(contracts_by_name{});
+  std::set<std::string> names;
+  for (const auto& part : domains) {
+    add_targets(targets, part);
+    for (const auto& type : part.aggregates) names.insert(type->contract().name());
+  }
+  names.insert(targets.sagas.begin(), targets.sagas.end());
+  for (const auto& [name, query] : targets.queries) names.insert(schema::snake_case(name));
+  return names;
+}
+
 }  // namespace bv::repl

@@ -3,6 +3,7 @@
 #include <filesystem>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -80,5 +81,8 @@ void add_targets(call_targets& targets, const domain& part);
 
 /// What the name of a domain begins with that is one saga in Lua: each has a cursor of its own in the log.
 inline constexpr std::string_view saga_domain_prefix = "lua_";
+
+/// The aggregates, sagas and queries of these domains, in snake case.
+std::set<std::string> callable_names(const std::vector<domain>& domains);
 
 }  // namespace bv::repl

@@ -13,7 +13,7 @@ namespace {
 namespace json = boost::json;
 
 /// In CPU seconds of a typical machine. Measured times would make a search with a seed unrepeatable.
-constexpr double run_cost = 0.008, step_cost = 4e-6, action_cost = 0.0015;
+constexpr double run_cost = 0.009, step_cost = 2.8e-6, command_cost = 0.0004, action_cost = 0.0006;
 /// Of a run that has died or could not start.
 constexpr double unknown_cost = 0.1;
 
@@ -66,8 +66,8 @@ void apply_decision_message(const json::object& message, plan& target) {
 json::object points_message(const fault_points& found) {
   json::array points, timeouts;
   for (const auto& point : found.points)
-    points.emplace_back(json::array{point.label, point.at.count(), point.run, point.event, point.entity_id, point.nth,
-                                    point.service, point.call_id, point.method, point.path, point.may_fail});
+    points.emplace_back(json::array{point.label, point.at.count(), point.run, point.event, point.entity_id, point.nth, point.shard,
+                                    point.service, point.call_id, point.method, point.path, point.may_fail, point.client, point.step, point.was_rejected});
   for (const auto timeout : found.timeouts) timeouts.emplace_back(timeout.count());
   return {{"points", std::move(points)}, {"timeouts", std::move(timeouts)}};
 }
@@ -75,8 +75,9 @@ json::object points_message(const fault_points& found) {
 void read_points_message(const json::object& message, fault_points& into) {
   for (const auto& point : message.at("points").as_array())
     into.points.push_back({text_of(point.at(0)), time_in(point.at(1)), text_of(point.at(2)), text_of(point.at(3)),
-                           text_of(point.at(4)), point.at(5).to_number<std::uint32_t>(), text_of(point.at(6)),
-                           text_of(point.at(7)), text_of(point.at(8)), text_of(point.at(9)), point.at(10).as_bool()});
+                           text_of(point.at(4)), point.at(5).to_number<std::uint32_t>(), point.at(6).to_number<std::uint16_t>(),
+                           text_of(point.at(7)), text_of(point.at(8)), text_of(point.at(9)), text_of(point.at(10)), point.at(11).as_bool(),
+                           text_of(point.at(12)), point.at(13).to_number<std::uint32_t>(), point.at(14).as_bool()});
   for (const auto& timeout : message.at("timeouts").as_array()) into.timeouts.push_back(time_in(timeout));
 }
 
@@ -106,7 +107,7 @@ json::object outcome_message(const run_outcome& outcome, const episode& decision
     steps.emplace_back(
         json::array{decisions.steps[i].action, decisions.steps[i].state, decisions.cluster_steps[i].state});
   json::object message{{"states", std::move(states)}, {"probes", std::move(probes)}, {"steps", std::move(steps)}};
-  message["cost"] = run_cost + step_cost * static_cast<double>(outcome.turns + outcome.events) + action_cost * live_actions;
+  message["cost"] = run_cost + step_cost * static_cast<double>(outcome.turns + outcome.events) + command_cost * static_cast<double>(outcome.commands_accepted) + action_cost * live_actions;
   const auto general = std::ranges::find_if(outcome.violations, is_general);
   if (general != outcome.violations.end()) {
     message["invariant"] = general->invariant;

@@ -35,6 +35,7 @@ class point_finder {
     fault_point point{.label = type + std::string(record.events.back().name), .at = record.committed_at - began_};
     point.event = point.label;
     point.entity_id = id;
+    point.shard = record.shard.value;
     for (const auto& event : record.events) ids_by_event_[type + std::string(event.name)].insert({id, records_});
     ++records_;
     // As trigger::event_match counts.
@@ -62,6 +63,20 @@ class point_finder {
           .method = effect.method,
           .path = effect.path,
           .may_fail = may_compensate || (!compensates && facts.step_returns_faults)});
+  }
+
+  void add(const operation& request) {
+    // A command's ID ends with the number of its step.
+    std::uint32_t number = 0;
+    const auto suffix = std::string_view(request.command_id).substr(request.command_id.rfind('/') + 1);
+    std::from_chars(suffix.data(), suffix.data() + suffix.size(), number);
+    if (number == 0 || request.invoked < began_) return;
+    const bool was_rejected = std::holds_alternative<operation::refused>(request.outcome);
+    keep({.label = std::string(request.entity.type()) + " " + request.command + (was_rejected ? " rejected" : ""),
+          .at = request.invoked - began_,
+          .client = request.client,
+          .step = number - 1,
+          .was_rejected = was_rejected});
   }
 
   std::vector<fault_point> points() && {
@@ -120,6 +135,8 @@ fault_points find_fault_points(const plan& what, const observations& seen, times
       finder.add(*call->second.first, *call->second.second);
     finder.add(record);
   }
+  for (const auto& request : seen.history)
+    if (std::ranges::count(what.clients, request.client, &client_script::name) > 0) finder.add(request);
   return {std::move(finder).points(), timeouts_of(what, seen)};
 }
 

@@ -9,7 +9,7 @@
 
 namespace bv::sim::explorer {
 
-/// An event or a call that a run had. A run of the same plan has it again, so a fault can be aimed at it.
+/// An event, a call or a client's request that a run had. A run of the same plan has it again, so a fault can be aimed at it.
 struct fault_point {
   std::string label;  ///< the same for equivalent points of different runs
   duration at{};      ///< counted as trigger::at is
@@ -18,11 +18,19 @@ struct fault_point {
   // Of an event.
   std::string event = {}, entity_id = {};
   std::uint32_t nth = 1;
+  std::uint16_t shard = 0;
 
   // Of a call to a scripted service.
   std::string service = {}, call_id = {}, method = {}, path = {};
   bool may_fail = false;  ///< a correct saga is not parked if the call fails for good
 
+  // Of a request.
+  std::string client = {};
+  std::uint32_t step = 0;  ///< its index in that client's script
+  bool was_rejected = false;
+
+  [[nodiscard]] bool is_event() const { return !event.empty(); }
+  [[nodiscard]] bool is_request() const { return !client.empty(); }
   [[nodiscard]] bool is_call() const { return !service.empty(); }
 };
 

@@ -25,7 +25,7 @@ constexpr duration pause_max = 40s;
 duration time_of(const fault_point& point) { return std::chrono::ceil<std::chrono::milliseconds>(point.at); }
 
 trigger at_point(const fault_point& point, duration delay = {}) {
-  if (point.is_call()) return space::at_time(time_of(point) + delay);
+  if (!point.is_event()) return space::at_time(time_of(point) + delay);
   trigger when;
   when.on_event = trigger::event_match{point.event, point.entity_id, {}, {}, point.nth};
   when.then_after = delay;
@@ -83,32 +83,49 @@ void delay_response(faulted_plan& target, duration delay) { response_to_call(tar
 
 // Conditions.
 
-bool at_event(const plan&, const fault_point& point, const inventory&) { return !point.is_call(); }
+bool at_event(const plan&, const fault_point& point, const inventory&) { return point.is_event(); }
 bool at_call(const plan&, const fault_point& point, const inventory&) { return point.is_call(); }
 bool at_failing_call(const plan&, const fault_point& point, const inventory&) { return point.may_fail; }
 bool at_running_saga(const plan&, const fault_point& point, const inventory& domains) {
   return !point.run.empty() && !domains.built_in;
 }
-bool on_one_node(const plan& base, const fault_point&, const inventory&) { return base.where.nodes == 1; }
-bool in_cluster(const plan& base, const fault_point&, const inventory&) {
-  return base.where.nodes > 1 && !base.where.has_regions();
+bool is_cluster(const plan& base) { return base.where.nodes > 1 && !base.where.has_regions(); }
+bool on_one_node(const plan& base, const fault_point& point, const inventory&) {
+  return base.where.nodes == 1 && !point.is_request();
 }
-bool in_regions(const plan& base, const fault_point&, const inventory&) { return base.where.has_regions(); }
-bool with_live_workload(const plan& base, const fault_point&, const inventory& domains) {
-  return domains.generates_requests() && base.where.nodes == 1;
+bool before_request_on_one_node(const plan& base, const fault_point& point, const inventory& domains) {
+  return base.where.nodes == 1 && point.is_request() && !point.was_rejected && !domains.generates_requests();
+}
+bool in_cluster(const plan& base, const fault_point& point, const inventory&) { return is_cluster(base) && point.is_event(); }
+bool at_request_in_cluster(const plan& base, const fault_point& point, const inventory&) {
+  return is_cluster(base) && point.is_request();
+}
+bool at_rejection_in_cluster(const plan& base, const fault_point& point, const inventory&) {
+  return is_cluster(base) && point.was_rejected;
+}
+bool in_regions(const plan& base, const fault_point& point, const inventory&) {
+  return base.where.has_regions() && point.is_event();
+}
+bool with_several_followers(const plan& base, const fault_point& point, const inventory&) {
+  return base.where.regions.west_nodes >= 3 && point.is_request();
+}
+bool with_live_workload(const plan& base, const fault_point& point, const inventory& domains) {
+  return domains.generates_requests() && on_one_node(base, point, domains);
 }
 bool with_scripts(const plan& base, const fault_point& point, const inventory& domains) {
-  return at_event(base, point, domains) && !domains.generates_requests() && !base.where.has_regions();
+  return point.is_event() && !domains.generates_requests() && !base.where.has_regions();
 }
-bool allows_outage(const plan& base, const fault_point&, const inventory&) {
-  return base.where.nodes == 1 && space::allows_outages(base);
+bool allows_outage(const plan& base, const fault_point& point, const inventory& domains) {
+  return on_one_node(base, point, domains) && space::allows_outages(base);
 }
 bool allows_service_outage(const plan& base, const fault_point& point, const inventory& domains) {
   return allows_outage(base, point, domains) && (point.is_call() || space::calls_primary_service(base, domains));
 }
+bool allows_cluster_outage(const plan& base, const fault_point& point, const inventory& domains) {
+  return in_cluster(base, point, domains) && space::allows_outages(base);
+}
 bool allows_restore(const plan& base, const fault_point& point, const inventory& domains) {
-  return in_cluster(base, point, domains) && base.where.shards > 1 && space::allows_outages(base) &&
-         base.call_expectations.empty();
+  return allows_cluster_outage(base, point, domains) && base.where.shards > 1 && base.call_expectations.empty();
 }
 
 // Faults of a call.
@@ -173,6 +190,23 @@ void crash_on_slow_disk(faulted_plan& target) {
   if (random.percent(50)) target.what.bounds.batches_in_flight_max = 16;
 }
 
+client_script& client_of(faulted_plan& target) {
+  return *std::ranges::find(target.what.clients, target.point.client, &client_script::name);
+}
+
+/// The crash loses a long queue of writes, and the request then gets one of their places in the log.
+void lose_writes_before_request(faulted_plan& target) {
+  constexpr duration load_time = 1s, down = 10ms;
+  auto& steps = client_of(target).steps;
+  steps.insert(steps.begin() + target.point.step, wait_step{load_time + 5 * down});
+  const auto at = time_of(target.point);
+  target.what.bounds.batches_in_flight_max = 16;
+  target.what.where.shards = 1;
+  target.what.faults.push_back({space::at_time(at), 0, slow_disk_fault{load_time, {150ms, 250ms}}});
+  target.what.faults.push_back({space::at_time(at + load_time), 0, crash_fault{down, unsynced::lost}});
+  space::add_writing_clients(target.what, target.domains, at, load_time, target.random);
+}
+
 void pause_node(faulted_plan& target) {
   const auto length = beyond_timeout(target, pause_max);
   add(target, 0, pause_fault{length});
@@ -206,29 +240,48 @@ void isolate_leader(faulted_plan& target) {
   add(target, 0, link_between(leader_name, others_name, {.cut = true}, target.random.time(1s, 3s)));
 }
 
-/// A request that its client has given up reaches the leader after the retry.
-void delay_forwarding(faulted_plan& target) {
+/// The first attempt of a request reaches the leader long after its retry through another node.
+void delay_request(faulted_plan& target) {
   auto& random = target.random;
-  const auto patience = target.what.clients_patience.answer_within = random.one_of<duration>({100ms, 150ms});
-  target.what.clients_patience.pause = {10ms, 50ms};
-  const auto delay = random.time(2 * patience, 6 * patience);
-  if (target.attempt % 2 == 0) return add(target, the_follower, pause_fault{delay});
-  auto link = link_between(follower_name, leader_name, {.delay = {delay, delay}}, delay);
+  target.what.clients_patience.answer_within = random.one_of<duration>({30ms, 100ms});
+  target.what.clients_patience.pause = {5ms, 20ms};
+  const auto delay = random.time(200ms, 700ms);
+  const auto node = client_of(target).node;
+  const auto when = space::at_time(std::chrono::floor<std::chrono::milliseconds>(target.point.at));
+  auto link = link_between(target_name(node), others_name, {.delay = {delay, delay}}, 5ms);
   link.one_way = true;
-  add(target, 0, link);
+  target.what.faults.push_back(target.attempt % 2 == 0 ? fault{when, node, pause_fault{delay}} : fault{when, 0, link});
 }
 
-/// The node that takes the backup lags behind in the shards that another node leads.
+/// The node that takes the backup has the event, but lags behind in the shards that another node leads.
 void restore_backup(faulted_plan& target) {
   auto& random = target.random;
-  const auto node = random.node(target.what.where.nodes);
-  const auto other = static_cast<std::uint16_t>((node + random.number(1, 2)) % target.what.where.nodes);
+  const auto nodes = target.what.where.nodes;
+  const auto node = static_cast<std::uint16_t>(target.point.shard % nodes);  // the preferred leader
+  const auto other = static_cast<std::uint16_t>((node + random.number(1, 2)) % nodes);
   auto link = link_between(target_name(other), target_name(node), {.delay = {50ms, 100ms}}, 1s);
   link.one_way = true;
   const auto at = time_of(target.point);
-  target.what.faults.push_back({space::at_time(std::max<duration>(at - 20ms, {})), 0, link});
-  target.what.faults.push_back({space::at_time(at + random.time(0ms, 30ms)), node, backup_fault{}});
+  target.what.faults.push_back({space::at_time(std::max<duration>(at - 30ms, {})), 0, link});
+  target.what.faults.push_back({space::at_time(at + random.time(5ms, 30ms)), node, backup_fault{}});
   target.what.faults.push_back({space::at_time(at + 1s), node, restore_fault{100ms}});
+}
+
+/// The promotion starts on a node of the follower that lacks what the others have.
+void promote_lagging_node(faulted_plan& target) {
+  using step = region_fault::operation;
+  const auto& where = target.what.where;
+  const auto node = static_cast<std::uint16_t>(where.nodes - target.random.number(1, where.regions.west_nodes));
+  const auto at = time_of(target.point);
+  auto& faults = target.what.faults;
+  faults.push_back({space::at_time(at), node, slow_disk_fault{700ms, {700ms, 800ms}}});
+  faults.push_back({space::at_time(at + 500ms), 0, link_between(region_layout::east, region_layout::west, {.cut = true}, 1s)});
+  faults.push_back({space::at_time(at + 600ms), node, region_fault{step::promote, true}});
+  if (target.random.percent(50)) {
+    const auto other = static_cast<std::uint16_t>(where.nodes - target.random.number(1, where.regions.west_nodes));
+    if (other != node) faults.push_back({space::at_time(at + 599ms), other, crash_fault{500ms}});
+  }
+  faults.push_back({space::at_time(at + 2s), 0, region_fault{step::rejoin}});
 }
 
 void change_primary(faulted_plan& target) {
@@ -247,8 +300,12 @@ constexpr std::array all_recipes{recipe{"reject_call", 2, at_failing_call, rejec
                                  recipe{"stop_all_nodes", 4, allows_outage, stop_all_nodes},
                                  recipe{"stop_service", 4, allows_service_outage, stop_service},
                                  recipe{"isolate_leader", 1, in_cluster, isolate_leader},
-                                 recipe{"delay_forwarding", 3, in_cluster, delay_forwarding},
-                                 recipe{"restore_backup", 2, allows_restore, restore_backup},
+                                 recipe{"stop_cluster", 4, allows_cluster_outage, stop_all_nodes},
+recipe{"delay_request", 1, at_request_in_cluster, delay_request},
+recipe{"delay_rejected_request", 3, at_rejection_in_cluster, delay_request},
+recipe{"lose_writes_before_request", 2, before_request_on_one_node, lose_writes_before_request},
+recipe{"promote_lagging_node", 2, with_several_followers, promote_lagging_node},
+                                 recipe{"restore_backup", 4, allows_restore, restore_backup},
                                  recipe{"change_primary", 2, in_regions, change_primary}};
 
 }  // namespace

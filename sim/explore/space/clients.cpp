@@ -262,6 +262,23 @@ bool add_polling_clients(plan& target, const inventory& domains, duration start,
   return true;
 }
 
+bool add_writing_clients(plan& target, const inventory& domains, duration start, duration length, chooser& random) {
+  constexpr int writers = 30;
+  auto commands = scripted_commands(target);
+  std::erase_if(commands, [&](const scripted_command& command) { return !is_repeatable(*command.ask, target, domains); });
+  if (commands.empty() || target.clients.size() >= plan_clients_max) return false;
+  std::vector<client_script> group;
+  // A script's first command is the likeliest to be accepted again.
+  const auto [sender, ask] = random.percent(60) ? commands.front() : random.element(commands);
+  for (int left = writers; left > 0; --left) {
+    auto& client = add_client_like(group, target, *sender);
+    client.start = start + random.time(0s, length);
+    client.steps.emplace_back(ask_step{ask->entity, ask->command, ask->body, 1, true});
+  }
+  for (auto& client : group) target.clients.push_back(std::move(client));
+  return true;
+}
+
 std::vector<duration> request_times(const plan& source) {
   std::vector<duration> times;
   for (const auto& client : source.clients) {

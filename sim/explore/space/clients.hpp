@@ -25,6 +25,9 @@ bool add_client_group(plan& target, const inventory& domains, duration start, ch
 /// Adds clients that use one entity for the time `length`: a reader on each node, and one writer. False as above.
 bool add_polling_clients(plan& target, const inventory& domains, duration start, duration length, chooser& random);
 
+/// Adds clients that each repeat one command, spread over the time `length`. False as above.
+bool add_writing_clients(plan& target, const inventory& domains, duration start, duration length, chooser& random);
+
 /// When the clients would send their commands if every response were immediate. Ascending.
 std::vector<duration> request_times(const plan& source);
 

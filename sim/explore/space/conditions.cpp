@@ -123,10 +123,14 @@ void draw_small_topology(plan& target, const inventory& domains, chooser& random
   // A cluster shows no further bug of a user's domain, and large plans have clusters too.
   if (!domains.built_in || domains.generates_requests() || random.percent(50)) return;
   where.nodes = where.replicas = 3;
-  where.shards = random.one_of<std::uint16_t>({1, 1, 2});
+  where.shards = random.one_of<std::uint16_t>({1, 3});
   if (!has_coded_clients(target) && target.ends == short_log{} && target.call_expectations.empty() && random.percent(20))
-    draw_regions(where, random);
-  where.regions.crash_percent = 0;
+  {
+    where.regions.west_nodes = random.one_of<std::uint16_t>({1, 3});
+    where.nodes = static_cast<std::uint16_t>(where.regions.west_nodes + 1);
+    where.replicas = where.regions.west_nodes;
+    where.shards = random.one_of<std::uint16_t>({1, 2});
+  }
   for (auto& client : target.clients) client.node = random.node(where.nodes);
 }
 

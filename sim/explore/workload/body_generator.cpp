@@ -35,6 +35,13 @@ const Value& element_of_set(const std::set<Value>& values, space::chooser& rando
   return *std::next(values.begin(), static_cast<std::ptrdiff_t>(random.source().below(values.size())));
 }
 
+/// A list's limits and example do not apply to its elements.
+schema::field element_of(schema::field list) {
+  list.bounds = {};
+  list.example.clear();
+  return list;
+}
+
 json::value example_of(const schema::field& field) {
   boost::system::error_code ignored;
   return field.example.empty() ? json::value() : json::parse(field.example, ignored);
@@ -55,6 +62,30 @@ json::object body_generator::message(const schema::struct_type& type, int depth)
   return made;
 }
 
+json::object body_generator::vary(json::object earlier, const schema::struct_type& type, int depth) {
+  if (type.is_union() || type.fields().empty()) return message(type, depth);
+  const auto& field = random_.element(type.fields());
+  auto* const old = earlier.if_contains(field.name);
+  auto* const elements = old == nullptr ? nullptr : old->if_array();
+  const auto change = [&](json::value& value) {
+    if (!value.is_object() || is_money(*field.structure)) return false;
+    value = vary(value.get_object(), *field.structure, depth + 1);
+    return true;
+  };
+  if (elements != nullptr && !elements->empty() && random_.percent(80)) {
+    const auto index = random_.source().below(elements->size());
+    const auto choice = random_.number(1, 100);
+    if (choice <= 45) elements->push_back(json::value((*elements)[index]));
+    if (choice > 85) elements->erase(elements->begin() + index);
+    if (choice > 30 && choice <= 85 && !change((*elements)[index])) (*elements)[index] = element(element_of(field), field.element, depth);
+  } else if (old == nullptr || !change(*old)) {
+    auto fresh = message(type, depth);
+    earlier.erase(field.name);
+    if (auto* const value = fresh.if_contains(field.name)) earlier[field.name] = std::move(*value);
+  }
+  return earlier;
+}
+
 json::value body_generator::element(const schema::field& field, kind of, int depth) {
   if (auto example = example_of(field); !example.is_null() && !field.generated && random_.percent(12)) return example;
   if (field.instant) return json::string(to_rfc3339(instant(field)));
@@ -73,9 +104,7 @@ json::array body_generator::list(const schema::field& field, int depth) {
   const auto min = field.bounds.min_length.value_or(0);
   const auto max = std::max(min, std::min(field.bounds.max_length.value_or(4), generated_length_max));
   const auto wanted = depth >= body_depth_max ? 0 : random_.percent(2) ? max : random_.one_of({0U, 1U, 1U, 1U, 2U, 2U, 3U});
-  auto of_element = field;
-  of_element.bounds = {};
-  of_element.example.clear();
+  const auto of_element = element_of(field);
   json::array made;
   while (made.size() < std::clamp(wanted, min, max)) {
     const bool repeats = !made.empty() && field.key.empty() && random_.percent(15);
@@ -145,9 +174,14 @@ std::int64_t body_generator::number(const schema::field& field, kind of, std::in
 std::int64_t body_generator::candidate_number(const schema::field& field, std::int64_t min, std::int64_t max,
                                               std::int64_t unit) {
   const auto usable = [](std::int64_t value) { return std::clamp<std::int64_t>(value, -(1LL << 60), 1LL << 60); };
-  const auto low = usable(std::max<std::int64_t>(min, 1));
+  const auto low = std::clamp<std::int64_t>(min, 1, 1LL << 50);
   const auto high = usable(field.bounds.max ? max : std::min(max, std::max(low, plain_number_max)));
   const auto nearby = [&](std::int64_t value) { return usable(value) + random_.one_of({0, 0, 0, 1, -1}); };
+  // An order is accepted if its quantity is small and the stock is large, which independent values rarely are.
+  const auto style = runtime::derive_seed(from_.style_seed, field.name) % 5;
+  const auto small = [&] { return low > unit ? low * random_.number(1, 3) : unit * random_.one_of({1, 1, 2, 2, 3, 5, 10}); };
+  if (style <= 1 && random_.percent(65)) return small();
+  if (style == 2 && random_.percent(65)) return std::min(high, small() * random_.one_of({5, 10, 100}));
   const auto choice = random_.number(1, 100);
   const auto& own = from_.target.any().numbers.all();
   const auto& known = choice <= 30 && !own.empty()   ? own
@@ -159,10 +193,10 @@ std::int64_t body_generator::candidate_number(const schema::field& field, std::i
     return nearby(random_.one_of({first, first, first, first, first / 2, first / 2 + 1, first - second, first + second}));
   }
   const auto other = random_.number(1, 100);
-  if (other <= 50) return low > unit ? low * random_.number(1, 3) : unit * random_.one_of({1, 1, 2, 2, 3, 5, 10});
-  if (other <= 62 && !from_.hints.numbers.empty()) return nearby(element_of_set(from_.hints.numbers, random_));
-  if (other <= 70) return random_.percent(50) ? min : std::max<std::int64_t>(min, 0);
-  if (other <= 76 || high <= low) return high;
+  if (other <= 40) return small();
+  if (other <= 52 && !from_.hints.numbers.empty()) return nearby(element_of_set(from_.hints.numbers, random_));
+  if (other <= 60) return random_.percent(50) ? min : std::max<std::int64_t>(min, 0);
+  if (other <= 68 || high <= low) return high;
   const double ratio = static_cast<double>(high) / static_cast<double>(low);
   return std::llround(static_cast<double>(low) * std::pow(ratio, random_.source().fraction()));
 }

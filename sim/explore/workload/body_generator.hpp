@@ -26,6 +26,7 @@ class body_generator {
     timestamp now;
     /// Every new text is the same word, so that fields agree whose names do not show that they should.
     bool one_word = false;
+    std::uint64_t style_seed = 0;  ///< selects the numeric fields that are mostly small, and those that are mostly large
   };
 
   /// The arguments must outlive it.
@@ -33,6 +34,8 @@ class body_generator {
 
   /// It is not validated.
   boost::json::object message(const schema::struct_type& type, int depth = 0);
+  /// `earlier` with one value changed at any depth, or with an element of a list added or removed.
+  boost::json::object vary(boost::json::object earlier, const schema::struct_type& type, int depth = 0);
   /// A signal has no contract, so this has some of the fields that its saga may read, with values of any type.
   std::string payload(const std::set<std::string>& fields);
 

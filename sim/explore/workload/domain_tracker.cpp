@@ -13,6 +13,8 @@ namespace {
 
 namespace json = boost::json;
 
+constexpr std::size_t blocked_calls_max = 4;
+
 class no_facts final : public runtime::facts {
  public:
   std::optional<bytes> find(std::string_view, std::string_view) const override { return std::nullopt; }
@@ -47,6 +49,28 @@ std::string shape_of(const json::value& value, const schema::struct_type* type, 
   return number > 0 ? "+" : number < 0 ? "-" : "0";
 }
 
+/// A workflow's call has no principal.
+result<std::vector<runtime::encoded_event>> try_command(const runtime::aggregate_type& type, runtime::entity_state& state,
+                                                        std::uint64_t version, const entity_key& entity, bytes_view body,
+                                                        const client_script& sender, timestamp now) {
+  const no_facts rows;
+  const auto roles = sender.is_operator ? "admin " + sender.roles : sender.roles;
+  try {
+    return type.handle(state, body,
+                       {.now = now,
+                        .self = entity,
+                        .version = version,
+                        .principal = sender.user,
+                        .command_id = sender.name,
+                        .random = hash64(sender.name),
+                        .known = rows,
+                        .by_operator = sender.is_operator,
+                        .roles = roles});
+  } catch (const std::exception& thrown) {
+    return failure(error_kind::internal, "handler_failed", thrown.what());
+  }
+}
+
 feature_id feature_of(const std::string& description) { return state_feature(hash64(description)); }
 
 std::string state_description(const schema::aggregate_contract& type, const std::string& events,
@@ -74,6 +98,7 @@ void domain_tracker::add_of_entity(const observed_record& record, const runtime:
   ids_[contract.name()].add(id);
   std::string events;
   for (const auto& event : record.events) events.append(" ").append(event.name);
+  ++times_seen_[contract.name() + events];
   if (const auto encoded = system_.entities(type).at(id).state()) {
     const auto state = json_of_message(contract.state(), *encoded);
     values_.add(state, contract.state());
@@ -97,11 +122,18 @@ void domain_tracker::add_of_saga(const observed_record& record) {
     if (const auto* const planned = std::get_if<sagas::run::step_planned>(&event)) {
       outcome += planned->plan.source;
       add_calls(planned->plan);
+      current_calls_[id] = planned->plan.calls;
       if (!planned->plan.callback.empty()) callback_signals_.insert(planned->plan.callback);
     }
     if (const auto* const ended = std::get_if<sagas::run::step_ended>(&event); ended && !ended->outcomes.empty())
       outcome += ended->outcomes.back().fault ? ended->outcomes.back().fault->code : ended->outcomes.back().name;
-    if (const auto* const began = std::get_if<sagas::run::compensation_began>(&event)) outcome += began->fault.code;
+    if (const auto* const ended = std::get_if<sagas::run::step_ended>(&event))
+      for (std::size_t call = 0; call < ended->outcomes.size(); ++call)
+        if (const auto& fault = ended->outcomes[call].fault) add_rejection(id, *fault, call);
+    if (const auto* const began = std::get_if<sagas::run::compensation_began>(&event)) {
+      outcome += began->fault.code;
+      if (!began->refused.empty()) add_rejection(id, began->fault, began->refused.front());
+    }
     note("step " + facts.definition + step + " " + outcome, record.committed_at);
     if (const auto* const planned = std::get_if<sagas::run::step_planned>(&event)) step = planned->plan.source;
     if (const auto* const done = std::get_if<sagas::run::step_done>(&event))
@@ -122,29 +154,39 @@ void domain_tracker::add_calls(const sagas::run::plan& step) {
   }
 }
 
-prediction domain_tracker::predict(const entity_key& entity, const schema::command_type& command, bytes_view body,
-                                   const client_script& sender, timestamp now) try {
+void domain_tracker::add_rejection(const std::string& run, const sagas::run::fault& fault, std::size_t index) {
+  const auto& calls = current_calls_[run];
+  if (index >= calls.size()) return;
+  const auto& call = calls[index];
+  const auto* const type = system_.find_type(call.name);
+  const auto entity = entity_key::make(entity_key::default_tenant, call.name, call.id);
+  if (call.kind != sagas::run::call_kind::entity || call.fault || call.body_is_json || type == nullptr || !entity) return;
+  if (blocked_.size() == blocked_calls_max) blocked_.erase(blocked_.begin());
+  blocked_.push_back({*entity, call.body, fault.code, system_.runs().at(run).facts.started_at});
+}
+
+std::pair<std::unique_ptr<runtime::entity_state>, std::uint64_t> domain_tracker::copy_of(const entity_key& entity) {
   const auto& type = *system_.find_type(entity.type());
-  auto state = type.create();
-  std::uint64_t version = 0;
-  if (const auto found = system_.entities(type).find(entity.id()); found != system_.entities(type).end()) {
-    version = found->second.events().size();
-    if (auto copy = found->second.state().and_then([&](const bytes& encoded) { return type.decode(encoded); }))
-      state = *std::move(copy);
-  }
-  const no_facts rows;
-  const auto roles = sender.is_operator ? "admin " + sender.roles : sender.roles;
-  const auto events = type.handle(*state, body,
-                                  {.now = now,
-                                   .self = entity,
-                                   .version = version,
-                                   .principal = sender.user,
-                                   .command_id = sender.name,
-                                   .random = hash64(sender.name),
-                                   .known = rows,
-                                   .by_operator = sender.is_operator,
-                                   .roles = roles});
-  const auto subject = type.contract().name() + " " + command.name;
+  const auto found = system_.entities(type).find(entity.id());
+  if (found == system_.entities(type).end()) return {type.create(), 0};
+  auto copy = found->second.state().and_then([&](const bytes& encoded) { return type.decode(encoded); });
+  return {copy ? *std::move(copy) : type.create(), found->second.events().size()};
+}
+
+bool domain_tracker::is_still_blocked(blocked_call& call, timestamp now) {
+  const auto [state, version] = copy_of(call.entity);
+  const auto retried = try_command(*system_.find_type(call.entity.type()), *state, version, call.entity, call.command, {}, now);
+  if (!retried) call.code = retried.error().code;
+  return !retried;
+}
+
+prediction domain_tracker::predict(const entity_key& entity, const schema::command_type& command, bytes_view body,
+                                   const client_script& sender, timestamp now) {
+  const auto& type = *system_.find_type(entity.type());
+  const auto& contract = type.contract();
+  const auto [state, version] = copy_of(entity);
+  const auto events = try_command(type, *state, version, entity, body, sender, now);
+  const auto subject = contract.name() + " " + command.name;
   if (!events) {
     const bool fails = runtime::is_handler_fault(events.error());
     const auto summary = subject + " " + events.error().code;
@@ -154,11 +196,15 @@ prediction domain_tracker::predict(const entity_key& entity, const schema::comma
   }
   if (events->empty()) return {prediction::outcome::nothing, subject, 0};
   std::string names;
-  for (const auto& event : *events) names += " " + type.contract().find_event(event.ordinal)->name;
-  const auto after = json_of_message(type.contract().state(), type.encode(*state));
-  return {prediction::outcome::events, subject + names, feature_of(state_description(type.contract(), names, after))};
-} catch (const std::exception&) {
-  return {prediction::outcome::fails, command.name, 0};
+  for (const auto& event : *events) names += " " + contract.find_event(event.ordinal)->name;
+  const auto after = json_of_message(contract.state(), type.encode(*state));
+  prediction predicted{prediction::outcome::events, subject + names, feature_of(state_description(contract, names, after)),
+                       times_seen_[contract.name() + names]};
+  const auto blocked = std::ranges::find(blocked_.rbegin(), blocked_.rend(), entity, &blocked_call::entity);
+  if (blocked == blocked_.rend()) return predicted;
+  const auto retried = try_command(type, *state, version + events->size(), entity, blocked->command, {}, now);
+  predicted.removes_obstacle = retried || retried.error().code != blocked->code;
+  return predicted;
 }
 
 timestamp domain_tracker::next_timer(timestamp now) const {

@@ -18,6 +18,17 @@ struct prediction {
   outcome result = outcome::nothing;
   std::string summary;     ///< the type, the command, and its events or rejection code
   feature_id feature = 0;  ///< that the run would reach
+  std::uint32_t times_seen = 0;  ///< how often the run has had these events
+  bool removes_obstacle = false;  ///< the entity would no longer reject a blocked call for the same reason
+};
+
+/// A workflow's call that an entity has rejected. Another command to that entity may make it acceptable.
+struct blocked_call {
+  entity_key entity;
+  bytes command;
+  std::string code;
+  timestamp run_started_at;
+  std::uint32_t attempts = 0;  ///< to remove the obstacle
 };
 
 /// Follows a run's records, and knows its entities, runs, timers and values. Its features describe the business logic:
@@ -31,6 +42,10 @@ class domain_tracker {
   /// Runs the entity's rules on a copy of its state. They find no rows in read models.
   [[nodiscard]] prediction predict(const entity_key& entity, const schema::command_type& command, bytes_view body,
                                    const client_script& sender, timestamp now);
+  /// The most recent ones, oldest first.
+  [[nodiscard]] std::vector<blocked_call>& blocked_calls() { return blocked_; }
+  /// Whether its entity would still reject it, for any reason. Updates its code.
+  [[nodiscard]] bool is_still_blocked(blocked_call& call, timestamp now);
 
   /// The entities that have events, or that a workflow has called. The most recently used is last.
   [[nodiscard]] const std::vector<std::string>& ids_of(const std::string& type) { return ids_[type].all(); }
@@ -51,6 +66,9 @@ class domain_tracker {
   void add_of_saga(const observed_record& record);
   void add_of_entity(const observed_record& record, const runtime::aggregate_type& type);
   void add_calls(const sagas::run::plan& step);
+  void add_rejection(const std::string& run, const sagas::run::fault& fault, std::size_t call);
+  /// A copy of the entity's state, and its version.
+  std::pair<std::unique_ptr<runtime::entity_state>, std::uint64_t> copy_of(const entity_key& entity);
   void note(const std::string& description, timestamp at);
 
   const space::inventory& domains_;
@@ -60,6 +78,9 @@ class domain_tracker {
   std::map<std::string, recent_values<std::string>> ids_;  ///< by type
   std::map<entity_key, timestamp> timers_;
   std::map<std::string, std::string> current_steps_;  ///< of the unfinished runs, by ID
+  std::map<std::string, std::vector<sagas::run::stored_call>> current_calls_;  ///< likewise
+  std::vector<blocked_call> blocked_;
+  std::map<std::string, std::uint32_t> times_seen_;  ///< by type and events
   std::set<std::string> callback_signals_;
   std::map<feature_id, timestamp> features_;
 };

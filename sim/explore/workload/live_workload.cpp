@@ -18,6 +18,9 @@ namespace json = boost::json;
 using namespace std::chrono_literals;
 
 constexpr int command_candidates = 10;
+constexpr std::uint32_t unblocking_attempts_max = 3;
+/// A run that starts this soon after a request counts as its result.
+constexpr duration reaction_time_max = 50ms;
 constexpr std::uint32_t burst_actions = 2;
 /// A periodic timer would make a long wait expensive, so a run waits for this many timers at most.
 constexpr std::uint32_t timers_passed_max = 40;
@@ -55,9 +58,9 @@ live_workload::live_workload(const space::inventory& domains, const plan& base, 
       style_{.race_percent = random_.one_of({0U, 10U, 10U, 40U}),
              .signal_percent = random_.one_of({15U, 40U, 40U, 70U}),
              .cancel_percent = random_.one_of({0U, 0U, 3U, 10U}),
-             .wait_percent = random_.one_of({3U, 10U, 25U}),
+             .wait_percent = random_.one_of({0U, 5U, 20U}),
              .repeat_percent = random_.one_of({3U, 10U, 20U}),
-             .new_entity_percent = random_.one_of({15U, 30U, 50U}),
+             .new_entity_percent = random_.one_of({3U, 10U, 30U}),
              .users = random_.one_of({1U, 2U, 2U}),
              .one_word = base.seed % 4 == 0},  // the same in all extensions of a plan
       tracker_(domains),
@@ -121,7 +124,9 @@ std::optional<client_script> live_workload::request() {
   if (random_.percent(in_burst ? 15 : style_.cancel_percent)) chosen = cancellation();
   if (!chosen && random_.percent(style_.signal_percent)) chosen = signal(true);
   if (!chosen && random_.percent(in_burst ? 10 : 3)) chosen = signal(false);
-  if (!chosen && random_.percent(in_burst ? 30 : style_.repeat_percent)) chosen = repetition();
+  if (!chosen && !in_burst && random_.percent(60)) chosen = unblocking();
+  if (!chosen && !sent_.empty() && random_.percent(in_burst ? 30 : style_.repeat_percent))
+    chosen = repetition(random_.percent(60) ? sent_.back() : recent_element(sent_, random_));
   if (!chosen && random_.percent(domains_.crowd_types.empty() ? 100 : 20)) chosen = start_of_run();
   return chosen ? chosen : command();
 }
@@ -173,52 +178,109 @@ body_generator::sources live_workload::sources_for(const entity_key& target, con
           .id_for = [this](const schema::field& field) { return id_for(field); },
           .user = sender.user,
           .now = began_ + now_,
-          .one_word = style_.one_word};
+          .one_word = style_.one_word,
+          .style_seed = base_.seed};
 }
 
 double live_workload::weight_of(const prediction& predicted) {
   using outcome = prediction::outcome;
-  const double repeats = 1.0 + outcomes_sent_[predicted.summary];
+  const double repeats = 1.0 + std::max(outcomes_sent_[predicted.summary], predicted.times_seen);
   if (predicted.result == outcome::fails) return 100 / (repeats * repeats * repeats);
-  if (predicted.result == outcome::nothing) return 0.01 / repeats;
+  if (predicted.result == outcome::nothing) return 0.005 / repeats;
   const bool is_new = !tracker_.features().contains(predicted.feature);
   const bool is_unknown = is_new && counts_ != nullptr && counts_->runs_of(predicted.feature) == 0;
   // A rejection may be wrong for a command that looks into a read model, so some are sent.
-  if (predicted.result == outcome::rejected) return (is_unknown ? 0.3 : 0.02) / repeats;
-  return (is_unknown ? 8 : is_new ? 2 : 1) / std::pow(repeats, 1.5);
+  if (predicted.result == outcome::rejected) return (is_unknown ? 0.2 : 0.01) / repeats;
+  return (predicted.removes_obstacle ? 10 : 0) + (is_unknown ? 8 : is_new ? 2 : 1) / std::pow(repeats, 1.5);
 }
 
-std::optional<client_script> live_workload::command() {
-  std::optional<client_script> chosen;
-  std::string chosen_summary;
+json::object live_workload::earlier_body(const schema::aggregate_contract& type, const schema::command_type& command) {
+  const ask_step* chosen = nullptr;
   double total_weight = 0;
-  for (int candidate = 0; candidate < command_candidates && !domains_.commands.empty(); ++candidate) {
-    const auto [type, command] = random_.element(domains_.commands);
-    auto client = new_client(command->sender == schema::sender::operators || random_.percent(10));
-    client.roles = space::roles_for(*type, domains_.hints, random_);
-    const auto is_own = [](const schema::route& route) { return route.entity == schema::entity_source::principal; };
-    auto id = choose_id(*type, style_.new_entity_percent);
-    if (std::ranges::any_of(command->routes, is_own) || (type->owned_by_id() && !client.is_operator)) client.user = id;
-    const auto entity = entity_key::make(entity_key::default_tenant, type->name(), id);
-    if (!entity) continue;
-    // A rule may accept only the user whom its state names.
-    if (const auto& names = tracker_.values_of(*entity).any().texts.all();
-        client.user != id && !names.empty() && random_.percent(10))
-      client.user = recent_element(names, random_);
-    const auto from = sources_for(*entity, client);
-    client = with_request(std::move(client), type->name() + "/" + id, command->name,
-                          body_generator(from, random_).message(*command->parameters));
-    const auto body = encode_command(*type, *command, std::get<ask_step>(client.steps.front()).body);
-    if (!body) continue;
-    auto predicted = tracker_.predict(*entity, *command, *body, client, began_ + now_);
-    const auto weight = weight_of(predicted);
+  for (const auto& client : sent_) {
+    const auto* const ask = client.steps.empty() ? nullptr : std::get_if<ask_step>(&client.steps.front());
+    if (ask == nullptr || ask->command != command.name || !ask->entity.starts_with(type.name() + "/")) continue;
+    double weight = 1;
+    for (const auto& [id, run] : tracker_.runs())
+      if (const auto delay = run.facts.started_at - (began_ + client.start); delay >= 0ms && delay < reaction_time_max)
+        weight += std::pow(std::ranges::count(run.facts.times_done, 1U), 3);
     total_weight += weight;
-    if (random_.source().fraction() * total_weight > weight) continue;
-    chosen = std::move(client);
-    chosen_summary = std::move(predicted.summary);
+    if (random_.source().fraction() * total_weight <= weight) chosen = ask;
   }
-  ++outcomes_sent_[chosen_summary];
-  return chosen;
+  boost::system::error_code ignored;
+  auto body = chosen == nullptr ? json::value() : json::parse(chosen->body, ignored);
+  return body.is_object() ? std::move(body.get_object()) : json::object();
+}
+
+std::optional<live_workload::candidate> live_workload::predicted(client_script client) {
+  const auto& ask = std::get<ask_step>(client.steps.front());
+  const auto entity = find_entity(ask.entity, domains_.contracts);
+  const auto* const command = entity ? entity->type->find_command(ask.command) : nullptr;
+  if (command == nullptr || !domains_.tests(*entity->type)) return std::nullopt;
+  const auto body = encode_command(*entity->type, *command, ask.body);
+  if (!body) return std::nullopt;
+  auto outcome = tracker_.predict(entity->key, *command, *body, client, began_ + now_);
+  return candidate{std::move(client), std::move(outcome)};
+}
+
+std::optional<live_workload::candidate> live_workload::draw_command(const entity_key* target) {
+  auto options = domains_.commands;
+  if (target != nullptr) std::erase_if(options, [&](const auto& option) { return option.first->name() != target->type(); });
+  if (options.empty()) return std::nullopt;
+  const auto [type, command] = random_.element(options);
+  auto sender = new_client(command->sender == schema::sender::operators || random_.percent(10));
+  sender.roles = space::roles_for(*type, domains_.hints, random_);
+  const auto is_own = [](const schema::route& route) { return route.entity == schema::entity_source::principal; };
+  const bool is_by_owner = std::ranges::any_of(command->routes, is_own) || (type->owned_by_id() && !sender.is_operator);
+  const auto send_to = [&](const std::string& id) -> std::optional<candidate> {
+    const auto entity = entity_key::make(entity_key::default_tenant, type->name(), id);
+    if (!entity) return std::nullopt;
+    auto client = sender;
+    // A rule may accept only the user whom its state names.
+    const auto& names = tracker_.values_of(*entity).any().texts.all();
+    if (!names.empty() && random_.percent(10)) client.user = recent_element(names, random_);
+    if (is_by_owner) client.user = id;
+    const auto from = sources_for(*entity, client);
+    body_generator generator(from, random_);
+    const auto earlier = random_.percent(40) ? earlier_body(*type, *command) : json::object();
+    const auto body = earlier.empty() ? generator.message(*command->parameters) : generator.vary(earlier, *command->parameters);
+    return predicted(with_request(std::move(client), type->name() + "/" + id, command->name, body));
+  };
+  if (target != nullptr) return send_to(std::string(target->id()));
+  auto drawn = send_to(choose_id(*type, style_.new_entity_percent));
+  // The command may be one that creates its entity.
+  if (drawn && drawn->outcome.result == prediction::outcome::rejected && random_.percent(50))
+    if (auto other = send_to(choose_id(*type, 100)); other && other->outcome.result == prediction::outcome::events)
+      return other;
+  return drawn;
+}
+
+std::optional<client_script> live_workload::command(const entity_key* target) {
+  std::optional<candidate> chosen;
+  double total_weight = 0;
+  for (int round = 0; round < command_candidates; ++round) {
+    auto drawn = draw_command(target);
+    if (!drawn) continue;
+    const auto weight = weight_of(drawn->outcome);
+    total_weight += weight;
+    if (random_.source().fraction() * total_weight <= weight) chosen = std::move(drawn);
+  }
+  if (!chosen) return std::nullopt;
+  ++outcomes_sent_[chosen->outcome.summary];
+  return std::move(chosen->client);
+}
+
+std::optional<client_script> live_workload::unblocking() {
+  auto& calls = tracker_.blocked_calls();
+  while (!calls.empty() && ++calls.back().attempts > unblocking_attempts_max) calls.pop_back();
+  if (calls.empty()) return std::nullopt;
+  if (tracker_.is_still_blocked(calls.back(), began_ + now_)) return command(&calls.back().entity);
+  const auto started_at = calls.back().run_started_at - began_;
+  calls.pop_back();
+  const auto origin = std::ranges::find_if(sent_.rbegin(), sent_.rend(), [&](const client_script& client) {
+    return client.start <= started_at && started_at - client.start < reaction_time_max;
+  });
+  return origin == sent_.rend() ? std::nullopt : repetition(*origin);
 }
 
 std::optional<client_script> live_workload::signal(bool awaited) {
@@ -268,24 +330,23 @@ std::optional<client_script> live_workload::start_of_run() {
   return with_request(std::move(client), std::move(entity), "startRun", {{"definition", saga.name}, {"input", input}});
 }
 
-/// A recent request again, under a new command ID, as after a double click.
-std::optional<client_script> live_workload::repetition() {
-  if (sent_.empty()) return std::nullopt;
-  const auto& earlier = random_.percent(60) ? sent_.back() : recent_element(sent_, random_);
+/// The request again under a new command ID, as after a double click. If it has created its entity or run, the
+/// repetition usually creates another.
+std::optional<client_script> live_workload::repetition(const client_script& earlier) {
   if (earlier.steps.empty() || !std::holds_alternative<ask_step>(earlier.steps.front())) return std::nullopt;
   auto client = new_client(earlier.is_operator);
   client.user = earlier.user;
   client.roles = earlier.roles;
   client.steps = {earlier.steps.front()};
-  // If the request has created its entity or run, the repetition creates another.
   auto& ask = std::get<ask_step>(client.steps.front());
-  const auto entity = find_entity(ask.entity, domains_.contracts);
-  if (!entity || !random_.percent(50)) return client;
-  if (ask.command == "startRun" && entity->type->name() == "saga")
-    ask.entity += "." + client.name;
-  else if (domains_.tests(*entity->type) && !entity->type->owned_by_id())
-    ask.entity = entity->type->name() + "/" + choose_id(*entity->type, 100);
-  return find_entity(ask.entity, domains_.contracts) ? std::optional(std::move(client)) : std::nullopt;
+  const auto type = ask.entity.substr(0, ask.entity.find('/'));
+  if (random_.percent(10)) return client;
+  if (type == "saga" && ask.command == "startRun") ask.entity = ask.entity.substr(0, ask.entity.rfind('-') + 1) + client.name;
+  const auto same = predicted(client);
+  if (!same || same->outcome.result != prediction::outcome::rejected) return client;
+  ask.entity = type + "/" + choose_id(*find_aggregate(type, domains_.contracts).value(), 100);
+  const auto other = predicted(client);
+  return other && other->outcome.result != prediction::outcome::rejected ? std::optional(client) : std::nullopt;
 }
 
 }  // namespace bv::sim::explorer

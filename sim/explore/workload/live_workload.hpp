@@ -54,13 +54,25 @@ class live_workload final : public client_source {
     bool one_word;
   };
 
+  struct candidate {
+    client_script client;
+    prediction outcome;
+  };
+
   decision act();
   std::optional<client_script> request();
-  std::optional<client_script> command();
+  /// Only for that entity, unless it is null.
+  std::optional<client_script> command(const entity_key* target = nullptr);
+  std::optional<candidate> draw_command(const entity_key* target);
+  std::optional<candidate> predicted(client_script client);
+  /// Prepares an entity for a call that it has rejected, or repeats the request that led to the call.
+  std::optional<client_script> unblocking();
+  /// An earlier body of the command, preferably one whose saga got far. Empty if there is none.
+  boost::json::object earlier_body(const schema::aggregate_contract& type, const schema::command_type& command);
   std::optional<client_script> signal(bool awaited);
   std::optional<client_script> cancellation();
   std::optional<client_script> start_of_run();
-  std::optional<client_script> repetition();
+  std::optional<client_script> repetition(const client_script& earlier);
   [[nodiscard]] client_script new_client(bool is_operator);
   [[nodiscard]] double weight_of(const prediction& predicted);
   std::string choose_id(const schema::aggregate_contract& type, std::uint32_t new_percent);

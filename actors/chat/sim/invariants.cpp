@@ -27,13 +27,14 @@ struct posted_once {
   }
 };
 
+template <bool FormerMembersMayPost>
 struct only_members_post {
   std::set<std::string> members;
 
   complaint on(const room::event& event) {
     if (const auto* evt = std::get_if<room::joined>(&event)) members.insert(evt->user);
-    if (const auto* evt = std::get_if<room::left>(&event)) members.erase(evt->user);
-    if (const auto* evt = std::get_if<room::banned>(&event)) members.erase(evt->user);
+    if (const auto* evt = std::get_if<room::left>(&event); evt && !FormerMembersMayPost) members.erase(evt->user);
+    if (const auto* evt = std::get_if<room::banned>(&event); evt && !FormerMembersMayPost) members.erase(evt->user);
     const auto* post = std::get_if<room::posted>(&event);
     if (!post || members.contains(post->author)) return std::nullopt;
     return post->author + " posted " + post->message_id + " without being a member";
@@ -139,12 +140,16 @@ struct direct_notified_once {
 
 }  // namespace
 
+invariant make_members_invariant(bool with_regions) {
+  const auto make = with_regions ? make_invariant<room::contract, only_members_post<true>>
+                                 : make_invariant<room::contract, only_members_post<false>>;
+  return make("chat_only_members_post", "A message's author is a member of its room.");
+}
+
 std::vector<invariant> make_invariants() {
   return {make_invariant<room::contract, posted_once>("chat_posted_once",
                                                       "A room has each message ID at most once from each region."),
-          make_invariant<room::contract, only_members_post>("chat_only_members_post",
-                                                            "A message's author is a member of its room."),
-          make_system_invariant<equals_reference<&reference::check_unread>, room::contract, user::contract>(
+                    make_system_invariant<equals_reference<&reference::check_unread>, room::contract, user::contract>(
               "chat_unread_equals_recount", "Each member's unread and mention counts equal a recount."),
           make_system_invariant<equals_reference<&reference::check_history>, room::contract, user::contract>(
               "chat_history_follows_events", "A room's history has each message's latest text, and none if deleted."),

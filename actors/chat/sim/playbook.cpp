@@ -7,6 +7,10 @@ namespace bv::chat {
 
 std::shared_ptr<const sim::playbook> playbook() {
   auto book = sim::playbook_with(make_invariants());
+  const auto members = sim::playbook_with({make_members_invariant(false), make_members_invariant(true)});
+  book->invariants.push_back({members->invariants.front().about, [members](const sim::plan& checked) {
+                                return members->invariants[checked.where.has_regions() ? 1 : 0].make(checked);
+                              }});
   book->mutants = mutants;
   book->scenarios = scenarios();
   book->workloads.push_back({1, R"(

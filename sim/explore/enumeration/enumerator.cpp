@@ -50,13 +50,16 @@ void enumerator::add(const plan& base, fault_points found, runtime::random_sourc
 enumerator::site* enumerator::least_tried(std::size_t recipe, const space::inventory& domains,
                                           space::chooser& random) {
   site* least = nullptr;
-  std::uint32_t ties = 0;
+  double lowest = 0;
   for (auto& [key, candidate] : sites_) {
-    if (least != nullptr && candidate.attempts[recipe] > least->attempts[recipe]) continue;
+    // Declared workloads have weights, which the number of runs reflects. Of generated ones, the rare points count too.
+    const double weight = domains.generates_requests() ? 1 : std::sqrt(static_cast<double>(candidate.runs));
+    const double turn = (candidate.attempts[recipe] + random.source().fraction()) / weight;
+    if (least != nullptr && turn >= lowest) continue;
     const auto applies = [&](const sample& kept) { return recipes()[recipe].applies(*kept.base, kept.point, domains); };
     if (std::ranges::none_of(candidate.samples, applies)) continue;
-    if (least == nullptr || candidate.attempts[recipe] < least->attempts[recipe]) ties = 0;
-    if (random.number(0, ties++) == 0) least = &candidate;
+    least = &candidate;
+    lowest = turn;
   }
   return least;
 }
@@ -83,6 +86,7 @@ std::optional<enumerated_plan> enumerator::next(const space::inventory& domains,
   auto& chaos = target.what.time.chaos;
   chaos = std::max<duration>(chaos, std::chrono::ceil<std::chrono::milliseconds>(taken.point.at) + std::chrono::seconds{1});
   recipes()[index].apply(target);
+  if (getenv("BV_DEBUG")) fprintf(stderr, "SITE %s %s\n", std::string(recipes()[index].name).c_str(), taken.point.label.c_str());
   if (target.live) fit_phases(target.what, *target.live, domains);
   target.what.time.settle_max = std::max(target.what.time.settle_max, space::slow_retries_time);
   return enumerated_plan{space::completed(std::move(target.what)), target.live, index};

@@ -47,7 +47,7 @@ class enumerator {
     std::vector<std::uint32_t> attempts = std::vector<std::uint32_t>(recipes().size());  ///< by recipe
   };
 
-  /// Of the sites to which the recipe applies, one that has had it least often. Null if there is none.
+  /// Of the sites to which the recipe applies, the one whose turn it is. Null if there is none.
   site* least_tried(std::size_t recipe, const space::inventory& domains, space::chooser& random);
 
   std::map<std::string, site> sites_;

@@ -5,7 +5,7 @@
 #include <map>
 #include <set>
 
-#include "sagas/engine/domain.hpp"
+#include "runtime/refusal.hpp"
 #include "sim/checkers/system/replayed_system.hpp"
 #include "sim/plan/playbook.hpp"
 
@@ -71,7 +71,9 @@ class point_finder {
     const auto suffix = std::string_view(request.command_id).substr(request.command_id.rfind('/') + 1);
     std::from_chars(suffix.data(), suffix.data() + suffix.size(), number);
     if (number == 0 || request.invoked < began_) return;
-    const bool was_rejected = std::holds_alternative<operation::refused>(request.outcome);
+    const auto* const refused = std::get_if<operation::refused>(&request.outcome);
+    if (refused != nullptr && !runtime::passes(refused->why)) return;
+    const bool was_rejected = refused != nullptr;
     keep({.label = std::string(request.entity.type()) + " " + request.command + (was_rejected ? " rejected" : ""),
           .at = request.invoked - began_,
           .client = request.client,

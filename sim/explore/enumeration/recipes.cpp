@@ -96,7 +96,10 @@ bool on_one_node(const plan& base, const fault_point& point, const inventory&) {
 bool before_request_on_one_node(const plan& base, const fault_point& point, const inventory& domains) {
   return base.where.nodes == 1 && point.is_request() && !point.was_rejected && !domains.generates_requests();
 }
-bool in_cluster(const plan& base, const fault_point& point, const inventory&) { return is_cluster(base) && point.is_event(); }
+/// A cluster's runs are expensive, and a saga's own events lie between those of the entities that it calls.
+bool in_cluster(const plan& base, const fault_point& point, const inventory&) {
+  return is_cluster(base) && point.is_event() && !point.event.starts_with("saga.");
+}
 bool at_request_in_cluster(const plan& base, const fault_point& point, const inventory&) {
   return is_cluster(base) && point.is_request();
 }
@@ -209,8 +212,12 @@ void lose_writes_before_request(faulted_plan& target) {
 
 void pause_node(faulted_plan& target) {
   const auto length = beyond_timeout(target, pause_max);
-  add(target, 0, pause_fault{length});
   target.what.time.chaos += length;
+  if (!target.domains.generates_requests() || target.attempt % 2 == 1) return add(target, 0, pause_fault{length});
+  // If a timer caused the event, it is now late, and requests can overtake it.
+  const auto before = std::max<duration>(time_of(target.point) - 20ms, {});
+  target.what.faults.push_back({space::at_time(before), 0, pause_fault{1500ms}});
+  continue_live(target, before, before + 1s, true);
 }
 
 void stop_all_nodes(faulted_plan& target) {
@@ -296,7 +303,7 @@ constexpr std::array all_recipes{recipe{"reject_call", 2, at_failing_call, rejec
                                  recipe{"repeat_requests", 1, with_scripts, repeat_requests},
                                  recipe{"crash_node", 1, at_event, crash_node},
                                  recipe{"crash_on_slow_disk", 2, on_one_node, crash_on_slow_disk},
-                                 recipe{"pause_node", 1, on_one_node, pause_node},
+                                 recipe{"pause_node", 2, on_one_node, pause_node},
                                  recipe{"stop_all_nodes", 4, allows_outage, stop_all_nodes},
                                  recipe{"stop_service", 4, allows_service_outage, stop_service},
                                  recipe{"isolate_leader", 1, in_cluster, isolate_leader},

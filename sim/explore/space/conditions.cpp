@@ -3,8 +3,10 @@
 // The limits on idempotency keys and command sizes stay: a correct program may break an invariant if they are small.
 #include "sim/explore/space/conditions.hpp"
 
+#include <algorithm>
 #include <type_traits>
 
+#include "sagas/engine/domain.hpp"
 #include "sim/explore/space/clients.hpp"
 
 namespace bv::sim::space {
@@ -145,6 +147,10 @@ void draw_conditions(plan& target, chooser& random) {
   variation vary(random);
   vary_limits(target.bounds, vary);
   vary_replication(target.where, vary);
+  // A leader that exceeds this limit starts again, and would never finish recomputing the timers of scripted rules.
+  if (std::ranges::count(*target.hosted, nullptr, &domain::choice) > 0)
+    target.where.uncommitted_max =
+        std::max(target.where.uncommitted_max, static_cast<std::uint32_t>(target.bounds.batches_in_flight_max));
   vary(target.journal_write, {span{100us, 1ms}, span{1ms, 20ms}});
   vary_network(target, vary);
   vary_timeouts(target, vary);

@@ -112,6 +112,12 @@ result<void> add_workloads(inventory& found, const domain& source, const std::ve
   return {};
 }
 
+/// Handlers compare the names of commands and events too, but no text field needs those.
+void drop_declared_names(source_hints& hints, const schema::aggregate_contract& type) {
+  for (const auto& command : type.commands()) hints.texts.erase(command.name);
+  for (const auto& event : type.events()) hints.texts.erase(event.name);
+}
+
 void describe_domain(inventory& found, const domain& source) {
   found.domain_names.push_back(source.name);
   found.built_in = found.built_in && source.choice != nullptr;
@@ -171,6 +177,8 @@ result<inventory> take_inventory(const domain_list& hosted, const std::vector<st
     describe_domain(found, *source);
     if (!workload_is_given) BV_TRY(add_workloads(found, *source, subsets));
   }
+  for (const auto* const type : found.tested_types) drop_declared_names(found.hints, *type);
+  for (const char* const lua_type : {"boolean", "nil", "number", "string", "table"}) found.hints.texts.erase(lua_type);
   warn_of_missing_doubles(found, sample.responses);
   if (found.workloads.empty() && found.crowd_types.empty() && found.started_sagas.empty()) return nothing;
   return found;

@@ -214,7 +214,10 @@ std::string body_generator::payload(const std::set<std::string>& fields) {
   schema::field any;
   const auto choice = random_.number(1, 100);
   if (choice <= 8 || (fields.empty() && choice <= 80)) return random_.percent(50) ? "" : "{}";
-  if (choice <= 12 || fields.empty()) return text(any);
+  const auto word = [&] {
+    return !from_.hints.texts.empty() && random_.percent(60) ? element_of_set(from_.hints.texts, random_) : text(any);
+  };
+  if (choice <= 16 || fields.empty()) return word();
   json::object made;
   // Often all have one type, because a saga reads few of these fields, and needs the right type in each.
   const auto usual = random_.number(1, 10);
@@ -226,8 +229,8 @@ std::string body_generator::payload(const std::set<std::string>& fields) {
     if (random_.percent(60)) type = !known.numbers.all().empty() ? 5 : !known.texts.all().empty() ? 8 : type;
     if (type <= 4) made[name] = random_.percent(75);
     if (type > 4 && type <= 7) made[name] = number(any, kind::int64);
-    if (type > 7 && type <= 9) made[name] = text(any);
-    if (type > 9) made[name] = money(any);
+    if (type > 7 && type <= 9) made[name] = word();
+    if (type > 9) made[name] = random_.percent(60) ? json::value(money(any)) : json::array{json::string(text(any))};
   }
   return json::serialize(made);
 }

@@ -122,6 +122,7 @@ void domain_tracker::add_of_saga(const observed_record& record) {
     if (const auto* const planned = std::get_if<sagas::run::step_planned>(&event)) {
       outcome += planned->plan.source;
       add_calls(planned->plan);
+      signals_[facts.definition].insert(planned->plan.signals.begin(), planned->plan.signals.end());
       current_calls_[id] = planned->plan.calls;
       if (!planned->plan.callback.empty()) callback_signals_.insert(planned->plan.callback);
     }

@@ -55,6 +55,8 @@ class domain_tracker {
   [[nodiscard]] bool may_compensate(std::string_view run) const { return system_.may_compensate(run); }
   /// The signals for which runs have created a callback URL.
   [[nodiscard]] const std::set<std::string>& callback_signals() const { return callback_signals_; }
+  /// The signals that runs of a saga have waited for so far.
+  [[nodiscard]] const std::set<std::string>& signals_of(const std::string& saga) { return signals_[saga]; }
   /// The first timer after `now`, or 0.
   [[nodiscard]] timestamp next_timer(timestamp now) const;
   /// The timers and the instants in events that are after `now`, in order.
@@ -81,6 +83,7 @@ class domain_tracker {
   std::map<std::string, std::vector<sagas::run::stored_call>> current_calls_;  ///< likewise
   std::vector<blocked_call> blocked_;
   std::map<std::string, std::uint32_t> times_seen_;  ///< by type and events
+  std::map<std::string, std::set<std::string>> signals_;  ///< by saga
   std::set<std::string> callback_signals_;
   std::map<feature_id, timestamp> features_;
 };

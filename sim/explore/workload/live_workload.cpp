@@ -293,6 +293,7 @@ std::optional<client_script> live_workload::signal(bool awaited) {
     const auto* const saga = domains_.find_saga(run.facts.definition);
     if (saga == nullptr || run.facts.status != sagas::run::status::running) continue;
     auto names = awaited ? run.facts.awaited_signals : saga->owner_signals;
+    if (!awaited) std::ranges::copy(tracker_.signals_of(saga->name), std::back_inserter(names));
     for (std::size_t step = 0; step < saga->steps.size(); ++step)
       if (!awaited || step == run.facts.current) names.push_back(saga->steps[step].signal);
     for (auto& name : names) {

@@ -32,7 +32,7 @@ class rejections_checker final : public judge {
       const auto* const command = contract == contracts_.end() ? nullptr : (*contract)->find_command(asked.command);
       if (!command || std::ranges::count(codes_of_all, code) > 0) continue;
       if (code == "forbidden" && command->sender == schema::sender::operators) continue;  // implied by `$Bv.sender`
-      if (code == "entity_deleted" && (*contract)->deletable()) continue;  // implied by `$Bv.deletes`
+      if (code == "entity_deleted" && (*contract)->deletable()) continue;                 // implied by `$Bv.deletes`
       if (std::ranges::count(command->rejections, code, &schema::rejection::code) == 0)
         report(found, asked.returned,
                std::string(asked.entity.type_and_id()) + " rejected " + asked.command + " with " + code +

@@ -19,7 +19,7 @@ inline feature_id probe_feature(std::string_view name) { return hash64(name) | 1
 /// A run reached a feature.
 struct sighting {
   feature_id feature = 0;
-  duration at{};  ///< for the first time; counted like `trigger::at`
+  duration at{};              ///< for the first time; counted like `trigger::at`
   bool is_of_domain = false;  ///< it describes the business logic; a saved model does not keep this
   friend bool operator==(const sighting&, const sighting&) = default;
 };

@@ -114,12 +114,14 @@ result<void> write_finding(finding& found, const std::string& folder) {
   return {};
 }
 
-result<void> replay_finding(std::vector<finding>& findings, const std::string& file, const std::vector<domain_list>& hosts,
-                            const campaign_options& campaign, const std::function<bool()>& interrupted) {
+result<void> replay_finding(std::vector<finding>& findings, const std::string& file,
+                            const std::vector<domain_list>& hosts, const campaign_options& campaign,
+                            const std::function<bool()>& interrupted) {
   BV_ASSIGN(const auto text, read_text_file(file, finding_file_bytes_max));
   if (text.find(finding_marker) == text.npos) return {};
   BV_ASSIGN(const auto apps, apps_of_scenario(text, file));
-  const auto same_apps = std::ranges::find_if(hosts, [&](const auto& hosted) { return app_choice_of(*hosted).on == apps; });
+  const auto same_apps =
+      std::ranges::find_if(hosts, [&](const auto& hosted) { return app_choice_of(*hosted).on == apps; });
   BV_ASSIGN(const auto source, read_scenario(text, file, same_apps == hosts.end() ? hosts.front() : *same_apps));
   if (!source.about.starts_with(finding_marker)) return {};
   BV_TRY(check_file(source));

@@ -43,8 +43,9 @@ result<void> write_finding(finding& found, const std::string& folder);
 /// Runs a file that write_finding() wrote and a user may have edited, and ignores any other. A violation is added as a
 /// known finding, unless `interrupted` returns true after the run. The run has those of `hosts` with the file's `apps`, or
 /// else the first. Errors: the file cannot be read or run.
-result<void> replay_finding(std::vector<finding>& findings, const std::string& file, const std::vector<domain_list>& hosts,
-                            const campaign_options& campaign, const std::function<bool()>& interrupted);
+result<void> replay_finding(std::vector<finding>& findings, const std::string& file,
+                            const std::vector<domain_list>& hosts, const campaign_options& campaign,
+                            const std::function<bool()>& interrupted);
 
 /// Runs a new finding's scenario to set `reproduced`. If it fails, shrinks it until `stops` returns true, and replaces
 /// the file and `what`. A run does not count if `interrupted` returns true after it. Error `file_unwritable`.

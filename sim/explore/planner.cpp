@@ -90,7 +90,8 @@ trial planner::next_large(search_model& model, runtime::random_source& random) {
   std::size_t arm = learns && random.below(2) == 0 ? policy_arm : draw_arm;
   if (random.fraction() >= draw_share_min) arm = learns ? model.changes.choose(random) : random.below(policy_arm);
   const auto branch = arm >= draw_arm ? std::nullopt : model.plans.pick(model.covered, hosted_, random);
-  if (!branch) return learns ? draw_rated(model, std::max(arm, draw_arm), random) : trial{.what = plans_->draw(seed, workload)};
+  if (!branch)
+    return learns ? draw_rated(model, std::max(arm, draw_arm), random) : trial{.what = plans_->draw(seed, workload)};
   trial chosen{.what = plans_->mutate(*branch->parent, static_cast<plan_change>(arm), branch->moment, seed)};
   if (learns) chosen.arm = arm;
   return chosen;

@@ -106,10 +106,11 @@ html coverage_section(const search_summary& summary) {
 std::string render_report(const search_summary& summary, const replay_command_of& replay) {
   html warnings;
   for (const auto& warning : summary.warnings) warnings += html::of("<p>Warning: {}</p>\n", {warning});
-  return html::of(report_markup, {strategy_name(summary.method), std::to_string(summary.seed),
-                                  std::to_string(summary.runs), rounded_text(summary.cpu_seconds),
-                                  summary.interrupted ? ", then interrupted" : "", std::to_string(summary.earlier_runs),
-                                  warnings, findings_section(summary, replay), untested_section(summary), coverage_section(summary)})
+  return html::of(report_markup,
+                  {strategy_name(summary.method), std::to_string(summary.seed), std::to_string(summary.runs),
+                   rounded_text(summary.cpu_seconds), summary.interrupted ? ", then interrupted" : "",
+                   std::to_string(summary.earlier_runs), warnings, findings_section(summary, replay),
+                   untested_section(summary), coverage_section(summary)})
       .markup();
 }
 

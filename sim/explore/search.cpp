@@ -39,7 +39,8 @@ class search_loop {
   explicit search_loop(const search_options& options) : options_(options), campaign_(options.campaign) {}
 
   result<search_summary> run() {
-    BV_ASSIGN(auto plans, planner::create(options_.method, options_.hosted, options_.domains, options_.workload, options_.subsets));
+    BV_ASSIGN(auto plans,
+              planner::create(options_.method, options_.hosted, options_.domains, options_.workload, options_.subsets));
     BV_TRY(open_state(plans));
     run_trials(plans);
     keep_error(save());
@@ -121,8 +122,7 @@ class search_loop {
   void replay(const std::string& file) {
     auto hosts = options_.subsets;
     hosts.insert(hosts.begin(), options_.hosted);
-    const auto outcome =
-        replay_finding(summary_.findings, file, hosts, campaign_, [this] { return is_interrupted(); });
+    const auto outcome = replay_finding(summary_.findings, file, hosts, campaign_, [this] { return is_interrupted(); });
     if (outcome) return;
     const auto why = bv::describe(outcome.error());  // may have a line for each step
     summary_.warnings.push_back(file + " cannot be replayed: " + why.substr(0, why.find('\n')));
@@ -157,7 +157,6 @@ class search_loop {
     summary_.large_cpu_seconds += chosen.is_small ? 0 : end.cpu_seconds;
     const auto firsts = outcome.problem ? std::vector<sighting>() : learn(chosen, outcome, end.cpu_seconds);
     plans.learn(chosen, outcome, firsts, model_, random_);
-    if (getenv("BV_DEBUG")) fprintf(stderr, "DBG %s n%d cpu %.3f cost %.3f clients %zu firsts %zu %s\n", chosen.recipe ? std::string(recipes()[*chosen.recipe].name).c_str() : chosen.is_small ? "base" : "large", outcome.what.where.nodes, end.cpu_seconds, outcome.cost, outcome.what.clients.size(), firsts.size(), outcome.broken ? outcome.broken->invariant.c_str() : "-");
     if (outcome.problem) return count_invalid(*outcome.problem);
     if (!outcome.broken) return;
     auto* const found = add_violation(summary_.findings, *outcome.broken, outcome.what);

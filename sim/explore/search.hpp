@@ -27,7 +27,7 @@ struct search_summary {
   std::vector<std::string> domains, warnings;
   std::uint64_t runs = 0, invalid_plans = 0;
   std::uint64_t large_runs = 0;
-  double large_cpu_seconds = 0;  ///< of those runs
+  double large_cpu_seconds = 0;    ///< of those runs
   std::uint64_t earlier_runs = 0;  ///< of the saved model
   double seconds = 0;
   double cpu_seconds = 0;  ///< of this process and its children
@@ -35,9 +35,9 @@ struct search_summary {
   bool interrupted = false;
   std::map<std::string, std::uint64_t> probe_runs;  ///< has every known probe, unless the runs give no feedback
   std::vector<coverage_sample> samples;
-  std::vector<finding> findings;  ///< in the order of detection
+  std::vector<finding> findings;        ///< in the order of detection
   std::vector<untested_part> untested;  ///< set at the end
-  std::optional<error> problem;   ///< `file_unwritable` or `no_process`, which ended the search; also a warning
+  std::optional<error> problem;         ///< `file_unwritable` or `no_process`, which ended the search; also a warning
 
   [[nodiscard]] std::vector<std::string> probes(bool reached) const;
 };

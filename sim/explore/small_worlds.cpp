@@ -11,7 +11,7 @@ namespace {
 using namespace std::chrono_literals;
 
 /// The share of the runs without faults in the cost. A live workload finds bugs itself; a script only supplies points.
-constexpr double live_workload_share = 0.55, script_share = 0.12;
+constexpr double live_workload_share = 0.45, script_share = 0.12;
 constexpr std::uint64_t extension_percent = 70;
 /// A longer workload is not extended further.
 constexpr std::size_t extended_clients_max = 60;
@@ -48,7 +48,8 @@ trial small_worlds::next(search_model& model, runtime::random_source& random) {
   const auto seed = draw_plan_seed(random);
   const auto share = domains.generates_requests() ? live_workload_share : script_share;
   trial chosen;
-  auto faulted = workloads_cost_ > share * (workloads_cost_ + faults_cost_) ? faults_.next(domains, seed) : std::nullopt;
+  auto faulted =
+      workloads_cost_ > share * (workloads_cost_ + faults_cost_) ? faults_.next(domains, seed) : std::nullopt;
   if (faulted) {
     chosen = {.what = std::move(faulted->what), .is_small = true, .live = faulted->live, .recipe = faulted->recipe};
   } else {

@@ -58,16 +58,22 @@ void apply_decision_message(const json::object& message, plan& target) {
   for (const auto& client : message.at("clients").as_array()) {
     const ask_step ask{text_of(client.at(6)), text_of(client.at(7)), text_of(client.at(8)),
                        client.at(9).to_number<std::uint32_t>(), true};
-    target.clients.push_back({text_of(client.at(0)), text_of(client.at(1)), time_in(client.at(2)),
-                              client.at(3).to_number<std::uint16_t>(), {ask}, client.at(4).as_bool(), text_of(client.at(5))});
+    target.clients.push_back({text_of(client.at(0)),
+                              text_of(client.at(1)),
+                              time_in(client.at(2)),
+                              client.at(3).to_number<std::uint16_t>(),
+                              {ask},
+                              client.at(4).as_bool(),
+                              text_of(client.at(5))});
   }
 }
 
 json::object points_message(const fault_points& found) {
   json::array points, timeouts;
   for (const auto& point : found.points)
-    points.emplace_back(json::array{point.label, point.at.count(), point.run, point.event, point.entity_id, point.nth, point.shard,
-                                    point.service, point.call_id, point.method, point.path, point.may_fail, point.client, point.step, point.was_rejected});
+    points.emplace_back(json::array{point.label, point.at.count(), point.run, point.event, point.entity_id, point.nth,
+                                    point.shard, point.service, point.call_id, point.method, point.path, point.may_fail,
+                                    point.client, point.step, point.was_rejected});
   for (const auto timeout : found.timeouts) timeouts.emplace_back(timeout.count());
   return {{"points", std::move(points)}, {"timeouts", std::move(timeouts)}};
 }
@@ -75,9 +81,10 @@ json::object points_message(const fault_points& found) {
 void read_points_message(const json::object& message, fault_points& into) {
   for (const auto& point : message.at("points").as_array())
     into.points.push_back({text_of(point.at(0)), time_in(point.at(1)), text_of(point.at(2)), text_of(point.at(3)),
-                           text_of(point.at(4)), point.at(5).to_number<std::uint32_t>(), point.at(6).to_number<std::uint16_t>(),
-                           text_of(point.at(7)), text_of(point.at(8)), text_of(point.at(9)), text_of(point.at(10)), point.at(11).as_bool(),
-                           text_of(point.at(12)), point.at(13).to_number<std::uint32_t>(), point.at(14).as_bool()});
+                           text_of(point.at(4)), point.at(5).to_number<std::uint32_t>(),
+                           point.at(6).to_number<std::uint16_t>(), text_of(point.at(7)), text_of(point.at(8)),
+                           text_of(point.at(9)), text_of(point.at(10)), point.at(11).as_bool(), text_of(point.at(12)),
+                           point.at(13).to_number<std::uint32_t>(), point.at(14).as_bool()});
   for (const auto& timeout : message.at("timeouts").as_array()) into.timeouts.push_back(time_in(timeout));
 }
 
@@ -107,7 +114,8 @@ json::object outcome_message(const run_outcome& outcome, const episode& decision
     steps.emplace_back(
         json::array{decisions.steps[i].action, decisions.steps[i].state, decisions.cluster_steps[i].state});
   json::object message{{"states", std::move(states)}, {"probes", std::move(probes)}, {"steps", std::move(steps)}};
-  message["cost"] = run_cost + step_cost * static_cast<double>(outcome.turns + outcome.events) + command_cost * static_cast<double>(outcome.commands_accepted) + action_cost * live_actions;
+  message["cost"] = run_cost + step_cost * static_cast<double>(outcome.turns + outcome.events) +
+                    command_cost * static_cast<double>(outcome.commands_accepted) + action_cost * live_actions;
   const auto general = std::ranges::find_if(outcome.violations, is_general);
   if (general != outcome.violations.end()) {
     message["invariant"] = general->invariant;
@@ -193,7 +201,8 @@ trial_result read_trial(plan base, const child_end& end) {
     } else if (message.contains("points")) {
       read_points_message(message, outcome.points);
     } else if (const auto* const usage = message.if_contains("usage")) {
-      for (const auto& entry : usage->as_object()) outcome.usage[entry.key()] = entry.value().to_number<std::uint64_t>();
+      for (const auto& entry : usage->as_object())
+        outcome.usage[entry.key()] = entry.value().to_number<std::uint64_t>();
     } else if (const auto* const features = message.if_contains("features")) {
       for (const auto& seen : features->as_array())
         outcome.sightings.push_back({seen.at(0).to_number<feature_id>(), time_in(seen.at(1)), true});

@@ -20,12 +20,12 @@ namespace bv::sim::explorer {
 
 struct trial {
   plan what;
-  std::optional<std::size_t> arm = {};   ///< of the bandit, if it is to learn from this run
-  std::vector<std::string> traits = {};  ///< of a new plan, if the rater is to learn from this run
-  bool guided = false;                   ///< the policy adds faults
-  bool observed = true;                  ///< the run reports states and probes
-  bool is_small = false;                 ///< it is a small world, and reports its fault points
-  std::optional<extension> live = {};    ///< a live workload adds clients
+  std::optional<std::size_t> arm = {};     ///< of the bandit, if it is to learn from this run
+  std::vector<std::string> traits = {};    ///< of a new plan, if the rater is to learn from this run
+  bool guided = false;                     ///< the policy adds faults
+  bool observed = true;                    ///< the run reports states and probes
+  bool is_small = false;                   ///< it is a small world, and reports its fault points
+  std::optional<extension> live = {};      ///< a live workload adds clients
   std::optional<std::size_t> recipe = {};  ///< that the enumerator has applied
   bool uses_counts = false;                ///< the live workload prefers what earlier runs have not reached
 };

@@ -30,7 +30,9 @@ class run_counter {
     steps_.resize(event.step + 1U);
     steps_.back() = event.plan.source.empty() ? event.name : event.plan.source;
     count("reached ", event.step);
-    const auto is_call = [](const run::stored_call& call) { return call.kind != run::call_kind::none || call.needs_result; };
+    const auto is_call = [](const run::stored_call& call) {
+      return call.kind != run::call_kind::none || call.needs_result;
+    };
     if (std::ranges::any_of(event.plan.compensations, is_call)) count("compensable ", event.step);
   }
   void operator()(const run::compensation_began& event) {
@@ -63,7 +65,8 @@ std::vector<std::pair<std::string, std::uint64_t>> counts_after(const usage_coun
   return found;
 }
 
-void add_untested(std::vector<untested_part>& parts, const schema::aggregate_contract& type, const usage_counts& counts) {
+void add_untested(std::vector<untested_part>& parts, const schema::aggregate_contract& type,
+                  const usage_counts& counts) {
   for (const auto& command : type.commands()) {
     const auto name = type.name() + "." + command.name;
     if (command.internal || command.sender == schema::sender::sagas || command.signal_seconds > 0 ||
@@ -71,8 +74,8 @@ void add_untested(std::vector<untested_part>& parts, const schema::aggregate_con
       continue;
     const auto rejections = counts_after(counts, "rejected " + name + " ");
     const auto usual = std::ranges::max_element(rejections, {}, [](const auto& entry) { return entry.second; });
-    parts.push_back({part_kind::command, name,
-                     rejections.empty() ? "no client sent it" : "usually rejected with " + usual->first});
+    parts.push_back(
+        {part_kind::command, name, rejections.empty() ? "no client sent it" : "usually rejected with " + usual->first});
   }
   for (const auto& event : type.events())
     if (const auto name = type.name() + "." + event.name; !event.replaced_by && !counts.contains("event " + name))

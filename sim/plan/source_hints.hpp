@@ -13,9 +13,9 @@ struct source_hints {
   std::set<std::string> names;  ///< the string constants that could name a type, a query or a saga
   std::set<std::string> texts;  ///< those with which it compares a value
   std::set<std::int64_t> numbers;
-  std::set<std::string> roles;  ///< that its rules ask for
-  std::set<std::string> services;                                ///< the HTTP services that its sagas call
-  std::set<std::string> started_sagas;                           ///< by other sagas
+  std::set<std::string> roles;                                  ///< that its rules ask for
+  std::set<std::string> services;                               ///< the HTTP services that its sagas call
+  std::set<std::string> started_sagas;                          ///< by other sagas
   std::map<std::string, std::set<std::string>> payload_fields;  ///< by saga: what it may read from a signal
   std::map<std::string, std::vector<std::string>> step_lines;   ///< by workflow: "FILE:LINE" of each step
 

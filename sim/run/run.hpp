@@ -18,9 +18,9 @@ class fault_policy;
 
 struct run_options {
   trace::options tracing;
-  std::string folder;              ///< for tier rocks: an empty folder that it may fill
-  bool feedback = false;           ///< whether to fill run_outcome::feedback; the hash is the same either way
-  fault_policy* policy = nullptr;  ///< may add faults (feedback/fault_policy.hpp); must outlive the run
+  std::string folder;                ///< for tier rocks: an empty folder that it may fill
+  bool feedback = false;             ///< whether to fill run_outcome::feedback; the hash is the same either way
+  fault_policy* policy = nullptr;    ///< may add faults (feedback/fault_policy.hpp); must outlive the run
   client_source* clients = nullptr;  ///< may add clients (feedback/client_source.hpp); likewise
   /// Gets all observations after the checks, and the time at which the scenario started. May be empty.
   std::function<void(const observations&, timestamp began)> on_judged = {};

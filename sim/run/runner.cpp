@@ -163,7 +163,8 @@ void runner::advance_to(timestamp limit) {
 
 void runner::run_chaos_phase() {
   if (client_source_ == nullptr) return advance_to(chaos_ends());
-  const bool skips = what_.time.skip_idle && what_.time.skip_idle_eagerly && chaos_ends() - now() > eager_unskipped_phase_max;
+  const bool skips =
+      what_.time.skip_idle && what_.time.skip_idle_eagerly && chaos_ends() - now() > eager_unskipped_phase_max;
   if (skips) world_.skip_idle_phase(worlds_end);
   while (client_source_is_active_ && !runaway_ && (observer_ ? observer_->step(worlds_end) : world_.step(worlds_end)))
     sample();
@@ -281,7 +282,8 @@ bool runner::settle() {
 }
 
 void runner::send_by_hand(const ask_step& step) {
-  start_client({.name = "operator-" + std::to_string(clients_.size()), .user = {}, .steps = {step}, .is_operator = true});
+  start_client(
+      {.name = "operator-" + std::to_string(clients_.size()), .user = {}, .steps = {step}, .is_operator = true});
 }
 
 void runner::start_client(const client_script& script) {

@@ -33,10 +33,11 @@ class Key:
 
 @dataclass(frozen=True)
 class Trial:
-    outcome: str  # found, missed, or unrelated: replays do not show that the mutant causes the finding
+    outcome: str  # found, missed, or unrelated: replays do not show that the bug causes the finding
     seconds: float  # of CPU until the detection; the cap unless the bug was found
     runs: int
     invariant: str
+    cpu_seconds: float  # of the whole search
 
 
 @dataclass

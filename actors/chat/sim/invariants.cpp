@@ -149,7 +149,7 @@ invariant make_members_invariant(bool with_regions) {
 std::vector<invariant> make_invariants() {
   return {make_invariant<room::contract, posted_once>("chat_posted_once",
                                                       "A room has each message ID at most once from each region."),
-                    make_system_invariant<equals_reference<&reference::check_unread>, room::contract, user::contract>(
+          make_system_invariant<equals_reference<&reference::check_unread>, room::contract, user::contract>(
               "chat_unread_equals_recount", "Each member's unread and mention counts equal a recount."),
           make_system_invariant<equals_reference<&reference::check_history>, room::contract, user::contract>(
               "chat_history_follows_events", "A room's history has each message's latest text, and none if deleted."),

@@ -42,7 +42,8 @@ void replayed_system::add(const entity_key& entity, const observed_event& event)
 bool replayed_system::may_compensate(std::string_view id) const {
   auto run = runs_.find(id);
   if (run == runs_.end() || run->second.facts.status != sagas::run::status::running) return false;
-  for (std::size_t depth = 0; run != runs_.end() && depth < runs_.size(); run = runs_.find(run->second.parent), ++depth) {
+  for (std::size_t depth = 0; run != runs_.end() && depth < runs_.size();
+       run = runs_.find(run->second.parent), ++depth) {
     const auto& facts = run->second.facts;
     if (facts.point_of_no_return_passed || facts.status == sagas::run::status::compensating) return false;
   }

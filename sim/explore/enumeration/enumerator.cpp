@@ -47,8 +47,7 @@ void enumerator::add(const plan& base, fault_points found, runtime::random_sourc
   }
 }
 
-enumerator::site* enumerator::least_tried(std::size_t recipe, const space::inventory& domains,
-                                          space::chooser& random) {
+enumerator::site* enumerator::least_tried(std::size_t recipe, const space::inventory& domains, space::chooser& random) {
   site* least = nullptr;
   double lowest = 0;
   for (auto& [key, candidate] : sites_) {
@@ -74,7 +73,8 @@ std::optional<enumerated_plan> enumerator::next(const space::inventory& domains,
     if (candidate == nullptr) continue;
     // A recipe that has been through all its sites gives way to those that have not.
     const double share = spent_[recipe] / recipes()[recipe].weight * std::sqrt(1.0 + candidate->attempts[recipe] / 4.0);
-    if (chosen == nullptr || share < lowest_share) std::tie(chosen, index, lowest_share) = std::tuple(candidate, recipe, share);
+    if (chosen == nullptr || share < lowest_share)
+      std::tie(chosen, index, lowest_share) = std::tuple(candidate, recipe, share);
   }
   if (chosen == nullptr) return std::nullopt;
   std::vector<const sample*> fitting;
@@ -84,9 +84,9 @@ std::optional<enumerated_plan> enumerator::next(const space::inventory& domains,
   faulted_plan target{*taken.base, taken.point, taken.timeouts, chosen->attempts[index]++, domains, random};
   std::erase_if(target.what.faults, space::is_placeholder);
   auto& chaos = target.what.time.chaos;
-  chaos = std::max<duration>(chaos, std::chrono::ceil<std::chrono::milliseconds>(taken.point.at) + std::chrono::seconds{1});
+  chaos =
+      std::max<duration>(chaos, std::chrono::ceil<std::chrono::milliseconds>(taken.point.at) + std::chrono::seconds{1});
   recipes()[index].apply(target);
-  if (getenv("BV_DEBUG")) fprintf(stderr, "SITE %s %s\n", std::string(recipes()[index].name).c_str(), taken.point.label.c_str());
   if (target.live) fit_phases(target.what, *target.live, domains);
   target.what.time.settle_max = std::max(target.what.time.settle_max, space::slow_retries_time);
   return enumerated_plan{space::completed(std::move(target.what)), target.live, index};

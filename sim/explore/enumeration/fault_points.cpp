@@ -7,6 +7,7 @@
 
 #include "runtime/refusal.hpp"
 #include "sim/checkers/system/replayed_system.hpp"
+#include "sim/explore/workload/live_workload.hpp"
 #include "sim/plan/playbook.hpp"
 
 namespace bv::sim::explorer {
@@ -74,7 +75,12 @@ class point_finder {
     const auto* const refused = std::get_if<operation::refused>(&request.outcome);
     if (refused != nullptr && !runtime::passes(refused->why)) return;
     const bool was_rejected = refused != nullptr;
-    keep({.label = std::string(request.entity.type()) + " " + request.command + (was_rejected ? " rejected" : ""),
+    auto label = std::string(request.entity.type()) + " " + request.command + (was_rejected ? " rejected" : "");
+    // A request differs from another by how far its saga got.
+    for (const auto& [id, run] : system_.runs())
+      if (const auto delay = run.facts.started_at - request.invoked; delay >= 0ms && delay < reaction_time_max)
+        label.append(" ").append(run.facts.status == sagas::run::status::completed ? step_label(run) : "unfinished");
+    keep({.label = std::move(label),
           .at = request.invoked - began_,
           .client = request.client,
           .step = number - 1,

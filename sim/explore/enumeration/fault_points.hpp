@@ -26,7 +26,7 @@ struct fault_point {
 
   // Of a request.
   std::string client = {};
-  std::uint32_t step = 0;  ///< its index in that client's script
+  std::uint32_t step = 0;     ///< its index in that client's script
   bool was_rejected = false;  ///< with a code that a later attempt need not get; other rejections are no points
 
   [[nodiscard]] bool is_event() const { return !event.empty(); }

@@ -115,6 +115,9 @@ bool with_several_followers(const plan& base, const fault_point& point, const in
 bool with_live_workload(const plan& base, const fault_point& point, const inventory& domains) {
   return domains.generates_requests() && on_one_node(base, point, domains);
 }
+bool at_generated_request(const plan&, const fault_point& point, const inventory& domains) {
+  return point.is_request() && domains.generates_requests() && domains.workloads.empty();
+}
 bool with_scripts(const plan& base, const fault_point& point, const inventory& domains) {
   return point.is_event() && !domains.generates_requests() && !base.where.has_regions();
 }
@@ -169,6 +172,14 @@ void interleave_requests(faulted_plan& target) {
   if (target.point.is_call()) delay_response(target, target.random.one_of<duration>({200ms, 2s}));
   const auto at = std::chrono::floor<std::chrono::milliseconds>(target.point.at);
   continue_live(target, at, at, true);
+}
+
+/// Limits are often checked against one request, and not against the sum of several.
+void vary_request(faulted_plan& target) {
+  const auto at = time_of(target.point);
+  const bool overlaps = target.random.percent(40);
+  continue_live(target, at, at + (overlaps ? target.random.time(0ms, 10ms) : 1s), overlaps);
+  target.live->focus = target.point.client;
 }
 
 void repeat_requests(faulted_plan& target) {
@@ -229,7 +240,8 @@ void stop_all_nodes(faulted_plan& target) {
 
 void stop_service(faulted_plan& target) {
   const bool is_call = target.point.is_call();
-  const auto length = beyond_timeout(target, target.domains.built_in ? built_in_service_outage_max : user_service_outage_max);
+  const auto length =
+      beyond_timeout(target, target.domains.built_in ? built_in_service_outage_max : user_service_outage_max);
   const outage_fault outage{is_call ? target.point.service : std::string(outage_fault::processor_name), length};
   // The outage must begin before the call arrives.
   const auto before = space::at_time(std::max<duration>(time_of(target.point) - 1ms, {}));
@@ -282,7 +294,8 @@ void promote_lagging_node(faulted_plan& target) {
   const auto at = time_of(target.point);
   auto& faults = target.what.faults;
   faults.push_back({space::at_time(at), node, slow_disk_fault{700ms, {700ms, 800ms}}});
-  faults.push_back({space::at_time(at + 500ms), 0, link_between(region_layout::east, region_layout::west, {.cut = true}, 1s)});
+  faults.push_back(
+      {space::at_time(at + 500ms), 0, link_between(region_layout::east, region_layout::west, {.cut = true}, 1s)});
   faults.push_back({space::at_time(at + 600ms), node, region_fault{step::promote, true}});
   if (target.random.percent(50)) {
     const auto other = static_cast<std::uint16_t>(where.nodes - target.random.number(1, where.regions.west_nodes));
@@ -295,25 +308,27 @@ void change_primary(faulted_plan& target) {
   space::add_operation(target.what, target.domains, time_of(target.point), target.random);
 }
 
-constexpr std::array all_recipes{recipe{"reject_call", 2, at_failing_call, reject_call},
-                                 recipe{"fail_call", 1, at_failing_call, fail_call},
-                                 recipe{"withhold_response", 3, at_call, withhold_response},
-                                 recipe{"cancel_run", 3, at_running_saga, cancel_run},
-                                 recipe{"interleave_requests", 6, with_live_workload, interleave_requests},
-                                 recipe{"repeat_requests", 1, with_scripts, repeat_requests},
-                                 recipe{"crash_node", 1, at_event, crash_node},
-                                 recipe{"crash_on_slow_disk", 2, on_one_node, crash_on_slow_disk},
-                                 recipe{"pause_node", 2, on_one_node, pause_node},
-                                 recipe{"stop_all_nodes", 4, allows_outage, stop_all_nodes},
-                                 recipe{"stop_service", 4, allows_service_outage, stop_service},
-                                 recipe{"isolate_leader", 1, in_cluster, isolate_leader},
-                                 recipe{"stop_cluster", 4, allows_cluster_outage, stop_all_nodes},
-recipe{"delay_request", 1, at_request_in_cluster, delay_request},
-recipe{"delay_rejected_request", 3, at_rejection_in_cluster, delay_request},
-recipe{"lose_writes_before_request", 2, before_request_on_one_node, lose_writes_before_request},
-recipe{"promote_lagging_node", 2, with_several_followers, promote_lagging_node},
-                                 recipe{"restore_backup", 4, allows_restore, restore_backup},
-                                 recipe{"change_primary", 2, in_regions, change_primary}};
+constexpr std::array all_recipes{
+    recipe{"reject_call", 2, at_failing_call, reject_call},
+    recipe{"fail_call", 1, at_failing_call, fail_call},
+    recipe{"withhold_response", 3, at_call, withhold_response},
+    recipe{"cancel_run", 3, at_running_saga, cancel_run},
+    recipe{"interleave_requests", 6, with_live_workload, interleave_requests},
+    recipe{"vary_request", 10, at_generated_request, vary_request},
+    recipe{"repeat_requests", 1, with_scripts, repeat_requests},
+    recipe{"crash_node", 1, at_event, crash_node},
+    recipe{"crash_on_slow_disk", 2, on_one_node, crash_on_slow_disk},
+    recipe{"pause_node", 2, on_one_node, pause_node},
+    recipe{"stop_all_nodes", 4, allows_outage, stop_all_nodes},
+    recipe{"stop_service", 4, allows_service_outage, stop_service},
+    recipe{"isolate_leader", 1, in_cluster, isolate_leader},
+    recipe{"stop_cluster", 4, allows_cluster_outage, stop_all_nodes},
+    recipe{"delay_request", 1, at_request_in_cluster, delay_request},
+    recipe{"delay_rejected_request", 3, at_rejection_in_cluster, delay_request},
+    recipe{"lose_writes_before_request", 2, before_request_on_one_node, lose_writes_before_request},
+    recipe{"promote_lagging_node", 2, with_several_followers, promote_lagging_node},
+    recipe{"restore_backup", 4, allows_restore, restore_backup},
+    recipe{"change_primary", 2, in_regions, change_primary}};
 
 }  // namespace
 

@@ -238,7 +238,8 @@ bool add_client_group(plan& target, const inventory& domains, duration start, ch
 
 bool add_polling_clients(plan& target, const inventory& domains, duration start, duration length, chooser& random) {
   auto commands = scripted_commands(target);
-  std::erase_if(commands, [&](const scripted_command& command) { return !is_repeatable(*command.ask, target, domains); });
+  std::erase_if(commands,
+                [&](const scripted_command& command) { return !is_repeatable(*command.ask, target, domains); });
   if (commands.empty() || target.clients.size() >= plan_clients_max) return false;
   const auto [sender, ask] = random.element(commands);
   const auto writer_node = random.node(target.where.nodes);
@@ -265,7 +266,8 @@ bool add_polling_clients(plan& target, const inventory& domains, duration start,
 bool add_writing_clients(plan& target, const inventory& domains, duration start, duration length, chooser& random) {
   constexpr int writers = 30;
   auto commands = scripted_commands(target);
-  std::erase_if(commands, [&](const scripted_command& command) { return !is_repeatable(*command.ask, target, domains); });
+  std::erase_if(commands,
+                [&](const scripted_command& command) { return !is_repeatable(*command.ask, target, domains); });
   if (commands.empty() || target.clients.size() >= plan_clients_max) return false;
   std::vector<client_script> group;
   // A script's first command is the likeliest to be accepted again.

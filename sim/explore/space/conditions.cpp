@@ -126,8 +126,8 @@ void draw_small_topology(plan& target, const inventory& domains, chooser& random
   if (!domains.built_in || domains.generates_requests() || random.percent(50)) return;
   where.nodes = where.replicas = 3;
   where.shards = random.one_of<std::uint16_t>({1, 3});
-  if (!has_coded_clients(target) && target.ends == short_log{} && target.call_expectations.empty() && random.percent(20))
-  {
+  if (!has_coded_clients(target) && target.ends == short_log{} && target.call_expectations.empty() &&
+      random.percent(20)) {
     where.regions.west_nodes = random.one_of<std::uint16_t>({1, 3});
     where.nodes = static_cast<std::uint16_t>(where.regions.west_nodes + 1);
     where.replicas = where.regions.west_nodes;

@@ -38,8 +38,8 @@ struct inventory {
   source_hints hints;
   std::vector<std::string> undeclared_services;  ///< HTTP services that sagas call, and no table declares
   std::optional<scenario> service_tables;        ///< only its [[service]] and [[expect_calls]] tables are used
-  std::vector<std::string> probes;                      ///< those of application code
-  duration saga_deadline_max{};                         ///< of the step lists, which the settle phase waits for
+  std::vector<std::string> probes;               ///< those of application code
+  duration saga_deadline_max{};                  ///< of the step lists, which the settle phase waits for
   bool has_sagas = false;
   /// Whether all of the domains are the platform's. Only then are they known to be idle between distant timers, and to
   /// call the primary service.

@@ -192,7 +192,8 @@ bool apply_change(plan& target, const inventory& domains, plan_change change, du
 namespace bv::sim {
 
 result<search_space> search_space::create(const domain_list& hosted, const std::vector<std::string>& domains,
-                                          const std::optional<scenario>& base, const std::vector<domain_list>& subsets) {
+                                          const std::optional<scenario>& base,
+                                          const std::vector<domain_list>& subsets) {
   BV_ASSIGN(auto found, space::take_inventory(hosted, domains, base, subsets));
   return search_space(std::make_shared<const space::inventory>(std::move(found)));
 }

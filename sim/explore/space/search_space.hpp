@@ -54,7 +54,8 @@ class search_space {
   /// tables, and the workload too if it has clients or props. `subsets` are the domains of single applications; a small
   /// world hosts only the one that has its workload. Errors: `domain_unknown`, `nothing_to_explore`.
   static result<search_space> create(const domain_list& hosted, const std::vector<std::string>& domains = {},
-                                     const std::optional<scenario>& base = {}, const std::vector<domain_list>& subsets = {});
+                                     const std::optional<scenario>& base = {},
+                                     const std::vector<domain_list>& subsets = {});
 
   /// A random plan: topology, limits, workload and faults. Its generated clients usually come from `workload`, if any.
   [[nodiscard]] plan draw(std::uint64_t seed, const plan* workload = nullptr) const;

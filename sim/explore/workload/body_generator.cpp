@@ -52,19 +52,40 @@ json::value example_of(const schema::field& field) {
 json::object body_generator::message(const schema::struct_type& type, int depth) {
   json::object made;
   const auto* const alternative = type.is_union() ? &random_.element(type.fields()) : nullptr;
-  for (const auto& field : type.fields()) {
+  // Texts come first, because the other values depend on the entities that they name.
+  std::vector<const schema::field*> fields;
+  for (const auto& field : type.fields()) fields.push_back(&field);
+  std::ranges::stable_partition(fields, [](const schema::field* field) { return field->of == kind::text; });
+  for (const auto* const next : fields) {
+    const auto& field = *next;
     if (alternative != nullptr ? &field != alternative : field.internal) continue;
     const bool may_be_omitted = !field.required && !field.generated && alternative == nullptr;
     if (may_be_omitted && random_.percent(field.optional ? 35 : 4)) continue;
     auto value = field.of == kind::list ? list(field, depth) : element(field, field.of, depth);
+    note_reference(value);
     if (!value.is_null()) made[field.name] = std::move(value);
   }
   return made;
 }
 
+void body_generator::note_reference(const json::value& value) {
+  if (value.is_string())
+    std::ranges::copy(from_.values_of_id(std::string(value.get_string())), std::back_inserter(related_));
+}
+
+const value_pool& body_generator::related() {
+  const auto* const chosen = random_.element(related_);
+  return chosen->any().numbers.all().empty() && chosen->any().texts.all().empty() ? *related_.back() : *chosen;
+}
+
 json::object body_generator::vary(json::object earlier, const schema::struct_type& type, int depth) {
   if (type.is_union() || type.fields().empty()) return message(type, depth);
-  const auto& field = random_.element(type.fields());
+  is_varying_ = true;
+  for (const auto& member : earlier) note_reference(member.value());
+  // Another ID would mostly make it an unrelated request.
+  const auto* chosen = &random_.element(type.fields());
+  if (chosen->of == kind::text) chosen = &random_.element(type.fields());
+  const auto& field = *chosen;
   auto* const old = earlier.if_contains(field.name);
   auto* const elements = old == nullptr ? nullptr : old->if_array();
   const auto change = [&](json::value& value) {
@@ -77,7 +98,8 @@ json::object body_generator::vary(json::object earlier, const schema::struct_typ
     const auto choice = random_.number(1, 100);
     if (choice <= 45) elements->push_back(json::value((*elements)[index]));
     if (choice > 85) elements->erase(elements->begin() + index);
-    if (choice > 30 && choice <= 85 && !change((*elements)[index])) (*elements)[index] = element(element_of(field), field.element, depth);
+    if (choice > 30 && choice <= 85 && !change((*elements)[index]))
+      (*elements)[index] = element(element_of(field), field.element, depth);
   } else if (old == nullptr || !change(*old)) {
     auto fresh = message(type, depth);
     earlier.erase(field.name);
@@ -103,7 +125,9 @@ json::array body_generator::list(const schema::field& field, int depth) {
   if (auto example = example_of(field); example.is_array() && random_.percent(12)) return example.get_array();
   const auto min = field.bounds.min_length.value_or(0);
   const auto max = std::max(min, std::min(field.bounds.max_length.value_or(4), generated_length_max));
-  const auto wanted = depth >= body_depth_max ? 0 : random_.percent(2) ? max : random_.one_of({0U, 1U, 1U, 1U, 2U, 2U, 3U});
+  const auto wanted = depth >= body_depth_max ? 0
+                      : random_.percent(2)    ? max
+                                              : random_.one_of({0U, 1U, 1U, 1U, 2U, 2U, 3U});
   const auto of_element = element_of(field);
   json::array made;
   while (made.size() < std::clamp(wanted, min, max)) {
@@ -131,13 +155,14 @@ std::string body_generator::candidate_text(const schema::field& field) {
   if (auto id = from_.id_for(field); !id.empty() && random_.percent(field.refers.empty() ? 85 : 97)) return id;
   const auto choice = random_.number(1, 100);
   const auto* known = &from_.seen.named(field.name).texts.all();
-  if (const auto& own = from_.target.named(field.name).texts.all(); choice <= 30 && !own.empty()) known = &own;
-  if (choice > 52) known = choice <= 66 ? &from_.target.any().texts.all() : &from_.seen.any().texts.all();
+  if (const auto& own = related().named(field.name).texts.all(); choice <= 30 && !own.empty()) known = &own;
+  if (choice > 52) known = choice <= 66 ? &related().any().texts.all() : &from_.seen.any().texts.all();
   if (choice <= 76 && !known->empty()) return recent_element(*known, random_);
   if (random_.percent(12) && !from_.hints.texts.empty()) return element_of_set(from_.hints.texts, random_);
   if (random_.percent(5)) return from_.user;
   if (random_.percent(3)) return std::string(field.bounds.min_length.value_or(0), 'x');
-  if (random_.percent(3)) return std::string(std::min(field.bounds.max_length.value_or(1), 4 * generated_length_max), 'x');
+  if (random_.percent(3))
+    return std::string(std::min(field.bounds.max_length.value_or(1), 4 * generated_length_max), 'x');
   return new_text(field);
 }
 
@@ -159,11 +184,10 @@ std::string body_generator::new_text(const schema::field& field) {
 }
 
 std::int64_t body_generator::number(const schema::field& field, kind of, std::int64_t unit) {
-  const auto type_max = of == kind::int8    ? 127
-                        : of == kind::uint8 ? 255
-                        : of == kind::int16 || of == kind::uint16
-                            ? 32'767
-                            : std::numeric_limits<std::int32_t>::max();
+  const auto type_max = of == kind::int8                          ? 127
+                        : of == kind::uint8                       ? 255
+                        : of == kind::int16 || of == kind::uint16 ? 32'767
+                                                                  : std::numeric_limits<std::int32_t>::max();
   const auto max = field.bounds.max.value_or(std::max<std::int64_t>(type_max, field.bounds.min.value_or(0)));
   const auto min = field.bounds.min.value_or(std::min<std::int64_t>(max, schema::is_unsigned(of) ? 0 : -1));
   for (int attempt = 0; attempt < value_attempts_max; ++attempt)
@@ -179,18 +203,22 @@ std::int64_t body_generator::candidate_number(const schema::field& field, std::i
   const auto nearby = [&](std::int64_t value) { return usable(value) + random_.one_of({0, 0, 0, 1, -1}); };
   // An order is accepted if its quantity is small and the stock is large, which independent values rarely are.
   const auto style = runtime::derive_seed(from_.style_seed, field.name) % 5;
-  const auto small = [&] { return low > unit ? low * random_.number(1, 3) : unit * random_.one_of({1, 1, 2, 2, 3, 5, 10}); };
-  if (style <= 1 && random_.percent(65)) return small();
-  if (style == 2 && random_.percent(65)) return std::min(high, small() * random_.one_of({5, 10, 100}));
+  const auto small = [&] {
+    return low > unit ? low * random_.number(1, 3) : unit * random_.one_of({1, 1, 2, 2, 3, 5, 10});
+  };
+  if (style <= 1 && random_.percent(is_varying_ ? 20 : 60)) return small();
+  if (style == 2 && random_.percent(is_varying_ ? 20 : 60))
+    return std::min(high, small() * random_.one_of({5, 10, 100}));
   const auto choice = random_.number(1, 100);
-  const auto& own = from_.target.any().numbers.all();
-  const auto& known = choice <= 30 && !own.empty()   ? own
-                      : choice <= 15 || choice > 42 ? from_.seen.any().numbers.all()
-                                                     : from_.seen.named(field.name).numbers.all();
-  if (choice <= 50 && !known.empty()) {
-    const auto first = usable(recent_element(known, random_));
+  const auto& own = related().any().numbers.all();
+  const auto& known = choice <= 36 && !own.empty()  ? own
+                      : choice <= 15 || choice > 46 ? from_.seen.any().numbers.all()
+                                                    : from_.seen.named(field.name).numbers.all();
+  if (choice <= 54 && !known.empty()) {
+    const auto first = usable(random_.percent(25) ? std::ranges::max(known) : random_.element(known));
     const auto second = usable(recent_element(known, random_));
-    return nearby(random_.one_of({first, first, first, first, first / 2, first / 2 + 1, first - second, first + second}));
+    return nearby(
+        random_.one_of({first, first, first, first, first / 2, first / 2 + 1, first - second, first + second}));
   }
   const auto other = random_.number(1, 100);
   if (other <= 40) return small();

@@ -22,15 +22,18 @@ class body_generator {
     const source_hints& hints;
     /// The ID of an entity, if the field refers to a type or is named after one; otherwise empty.
     std::function<std::string(const schema::field&)> id_for;
+    /// The values in the states of the entities with that ID.
+    std::function<std::vector<const value_pool*>(const std::string& id)> values_of_id;
     std::string user;
     timestamp now;
     /// Every new text is the same word, so that fields agree whose names do not show that they should.
     bool one_word = false;
-    std::uint64_t style_seed = 0;  ///< selects the numeric fields that are mostly small, and those that are mostly large
+    std::uint64_t style_seed =
+        0;  ///< selects the numeric fields that are mostly small, and those that are mostly large
   };
 
   /// The arguments must outlive it.
-  body_generator(const sources& from, space::chooser& random) : from_(from), random_(random) {}
+  body_generator(const sources& from, space::chooser& random) : from_(from), random_(random), related_{&from.target} {}
 
   /// It is not validated.
   boost::json::object message(const schema::struct_type& type, int depth = 0);
@@ -50,8 +53,15 @@ class body_generator {
   std::int64_t candidate_number(const schema::field& field, std::int64_t min, std::int64_t max, std::int64_t unit);
   timestamp instant(const schema::field& field);
 
+  /// If the value is the ID of an entity, later fields may take that entity's values.
+  void note_reference(const boost::json::value& value);
+  /// The values of the target, or of an entity that the body refers to.
+  const value_pool& related();
+
   const sources& from_;
   space::chooser& random_;
+  std::vector<const value_pool*> related_;
+  bool is_varying_ = false;
 };
 
 /// The word of `sources::one_word`, and the first ID of every type in such a run.

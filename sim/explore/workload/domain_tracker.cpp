@@ -14,6 +14,8 @@ namespace {
 namespace json = boost::json;
 
 constexpr std::size_t blocked_calls_max = 4;
+/// An entity that has an event for the second or third time is in a new situation.
+constexpr std::uint32_t distinct_repeats_max = 3;
 
 class no_facts final : public runtime::facts {
  public:
@@ -50,8 +52,9 @@ std::string shape_of(const json::value& value, const schema::struct_type* type, 
 }
 
 /// A workflow's call has no principal.
-result<std::vector<runtime::encoded_event>> try_command(const runtime::aggregate_type& type, runtime::entity_state& state,
-                                                        std::uint64_t version, const entity_key& entity, bytes_view body,
+result<std::vector<runtime::encoded_event>> try_command(const runtime::aggregate_type& type,
+                                                        runtime::entity_state& state, std::uint64_t version,
+                                                        const entity_key& entity, bytes_view body,
                                                         const client_script& sender, timestamp now) {
   const no_facts rows;
   const auto roles = sender.is_operator ? "admin " + sender.roles : sender.roles;
@@ -99,6 +102,8 @@ void domain_tracker::add_of_entity(const observed_record& record, const runtime:
   std::string events;
   for (const auto& event : record.events) events.append(" ").append(event.name);
   ++times_seen_[contract.name() + events];
+  const auto repeats = std::min(++times_seen_[record.entity.text() + events], distinct_repeats_max);
+  note("repeats " + contract.name() + events + std::to_string(repeats), record.committed_at);
   if (const auto encoded = system_.entities(type).at(id).state()) {
     const auto state = json_of_message(contract.state(), *encoded);
     values_.add(state, contract.state());
@@ -161,7 +166,8 @@ void domain_tracker::add_rejection(const std::string& run, const sagas::run::fau
   const auto& call = calls[index];
   const auto* const type = system_.find_type(call.name);
   const auto entity = entity_key::make(entity_key::default_tenant, call.name, call.id);
-  if (call.kind != sagas::run::call_kind::entity || call.fault || call.body_is_json || type == nullptr || !entity) return;
+  if (call.kind != sagas::run::call_kind::entity || call.fault || call.body_is_json || type == nullptr || !entity)
+    return;
   if (blocked_.size() == blocked_calls_max) blocked_.erase(blocked_.begin());
   blocked_.push_back({*entity, call.body, fault.code, system_.runs().at(run).facts.started_at});
 }
@@ -176,7 +182,8 @@ std::pair<std::unique_ptr<runtime::entity_state>, std::uint64_t> domain_tracker:
 
 bool domain_tracker::is_still_blocked(blocked_call& call, timestamp now) {
   const auto [state, version] = copy_of(call.entity);
-  const auto retried = try_command(*system_.find_type(call.entity.type()), *state, version, call.entity, call.command, {}, now);
+  const auto retried =
+      try_command(*system_.find_type(call.entity.type()), *state, version, call.entity, call.command, {}, now);
   if (!retried) call.code = retried.error().code;
   return !retried;
 }
@@ -199,13 +206,20 @@ prediction domain_tracker::predict(const entity_key& entity, const schema::comma
   std::string names;
   for (const auto& event : *events) names += " " + contract.find_event(event.ordinal)->name;
   const auto after = json_of_message(contract.state(), type.encode(*state));
-  prediction predicted{prediction::outcome::events, subject + names, feature_of(state_description(contract, names, after)),
-                       times_seen_[contract.name() + names]};
+  prediction predicted{prediction::outcome::events, subject + names,
+                       feature_of(state_description(contract, names, after)), times_seen_[contract.name() + names]};
   const auto blocked = std::ranges::find(blocked_.rbegin(), blocked_.rend(), entity, &blocked_call::entity);
   if (blocked == blocked_.rend()) return predicted;
   const auto retried = try_command(type, *state, version + events->size(), entity, blocked->command, {}, now);
   predicted.removes_obstacle = retried || retried.error().code != blocked->code;
   return predicted;
+}
+
+std::vector<const value_pool*> domain_tracker::values_of_id(std::string_view id) const {
+  std::vector<const value_pool*> found;
+  for (const auto& [entity, values] : state_values_)
+    if (!entity.text().empty() && entity.id() == id) found.push_back(&values);
+  return found;
 }
 
 timestamp domain_tracker::next_timer(timestamp now) const {

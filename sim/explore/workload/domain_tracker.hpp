@@ -16,9 +16,9 @@ namespace bv::sim::explorer {
 struct prediction {
   enum class outcome : std::uint8_t { events, nothing, rejected, fails };
   outcome result = outcome::nothing;
-  std::string summary;     ///< the type, the command, and its events or rejection code
-  feature_id feature = 0;  ///< that the run would reach
-  std::uint32_t times_seen = 0;  ///< how often the run has had these events
+  std::string summary;            ///< the type, the command, and its events or rejection code
+  feature_id feature = 0;         ///< that the run would reach
+  std::uint32_t times_seen = 0;   ///< how often the run has had these events
   bool removes_obstacle = false;  ///< the entity would no longer reject a blocked call for the same reason
 };
 
@@ -51,6 +51,8 @@ class domain_tracker {
   [[nodiscard]] const std::vector<std::string>& ids_of(const std::string& type) { return ids_[type].all(); }
   [[nodiscard]] const value_pool& values() const { return values_; }
   [[nodiscard]] const value_pool& values_of(const entity_key& entity) { return state_values_[entity]; }
+  /// Of the entities of all types that have this ID.
+  [[nodiscard]] std::vector<const value_pool*> values_of_id(std::string_view id) const;
   [[nodiscard]] const auto& runs() const { return system_.runs(); }
   [[nodiscard]] bool may_compensate(std::string_view run) const { return system_.may_compensate(run); }
   /// The signals for which runs have created a callback URL.
@@ -79,10 +81,10 @@ class domain_tracker {
   std::map<entity_key, value_pool> state_values_;
   std::map<std::string, recent_values<std::string>> ids_;  ///< by type
   std::map<entity_key, timestamp> timers_;
-  std::map<std::string, std::string> current_steps_;  ///< of the unfinished runs, by ID
+  std::map<std::string, std::string> current_steps_;                           ///< of the unfinished runs, by ID
   std::map<std::string, std::vector<sagas::run::stored_call>> current_calls_;  ///< likewise
   std::vector<blocked_call> blocked_;
-  std::map<std::string, std::uint32_t> times_seen_;  ///< by type and events
+  std::map<std::string, std::uint32_t> times_seen_;       ///< by type or entity, and events
   std::map<std::string, std::set<std::string>> signals_;  ///< by saga
   std::set<std::string> callback_signals_;
   std::map<feature_id, timestamp> features_;

@@ -19,8 +19,6 @@ using namespace std::chrono_literals;
 
 constexpr int command_candidates = 10;
 constexpr std::uint32_t unblocking_attempts_max = 3;
-/// A run that starts this soon after a request counts as its result.
-constexpr duration reaction_time_max = 50ms;
 constexpr std::uint32_t burst_actions = 2;
 /// A periodic timer would make a long wait expensive, so a run waits for this many timers at most.
 constexpr std::uint32_t timers_passed_max = 40;
@@ -121,7 +119,8 @@ duration live_workload::next_stop() {
 std::optional<client_script> live_workload::request() {
   std::optional<client_script> chosen;
   const bool in_burst = wanted_.is_burst && actions_ <= burst_actions;
-  if (random_.percent(in_burst ? 15 : style_.cancel_percent)) chosen = cancellation();
+  if (!wanted_.focus.empty() && random_.percent(75)) chosen = repetition_of_focus();
+  if (!chosen && random_.percent(in_burst ? 15 : style_.cancel_percent)) chosen = cancellation();
   if (!chosen && random_.percent(style_.signal_percent)) chosen = signal(true);
   if (!chosen && random_.percent(in_burst ? 10 : 3)) chosen = signal(false);
   if (!chosen && !in_burst && random_.percent(60)) chosen = unblocking();
@@ -176,6 +175,7 @@ body_generator::sources live_workload::sources_for(const entity_key& target, con
           .target = tracker_.values_of(target),
           .hints = domains_.hints,
           .id_for = [this](const schema::field& field) { return id_for(field); },
+          .values_of_id = [this](const std::string& id) { return tracker_.values_of_id(id); },
           .user = sender.user,
           .now = began_ + now_,
           .one_word = style_.one_word,
@@ -225,7 +225,8 @@ std::optional<live_workload::candidate> live_workload::predicted(client_script c
 
 std::optional<live_workload::candidate> live_workload::draw_command(const entity_key* target) {
   auto options = domains_.commands;
-  if (target != nullptr) std::erase_if(options, [&](const auto& option) { return option.first->name() != target->type(); });
+  if (target != nullptr)
+    std::erase_if(options, [&](const auto& option) { return option.first->name() != target->type(); });
   if (options.empty()) return std::nullopt;
   const auto [type, command] = random_.element(options);
   auto sender = new_client(command->sender == schema::sender::operators || random_.percent(10));
@@ -243,7 +244,8 @@ std::optional<live_workload::candidate> live_workload::draw_command(const entity
     const auto from = sources_for(*entity, client);
     body_generator generator(from, random_);
     const auto earlier = random_.percent(40) ? earlier_body(*type, *command) : json::object();
-    const auto body = earlier.empty() ? generator.message(*command->parameters) : generator.vary(earlier, *command->parameters);
+    const auto body =
+        earlier.empty() ? generator.message(*command->parameters) : generator.vary(earlier, *command->parameters);
     return predicted(with_request(std::move(client), type->name() + "/" + id, command->name, body));
   };
   if (target != nullptr) return send_to(std::string(target->id()));
@@ -300,7 +302,8 @@ std::optional<client_script> live_workload::signal(bool awaited) {
       // A scripted service may be about to send it, with a payload that the run understands.
       const bool is_callback = tracker_.callback_signals().contains(name) &&
                                std::ranges::any_of(base_.responses, &service_response::callback);
-      if (!name.empty() && (!is_callback || random_.percent(15))) options.push_back({&id, &saga->name, std::move(name)});
+      if (!name.empty() && (!is_callback || random_.percent(15)))
+        options.push_back({&id, &saga->name, std::move(name)});
     }
   }
   if (options.empty()) return std::nullopt;
@@ -308,9 +311,11 @@ std::optional<client_script> live_workload::signal(bool awaited) {
   auto client = new_client(true);
   const auto from = sources_for({}, client);
   const auto fields = domains_.hints.payload_fields.find(*chosen.saga);
-  const auto payload = body_generator(from, random_)
-                           .payload(fields == domains_.hints.payload_fields.end() ? std::set<std::string>() : fields->second);
-  return with_request(std::move(client), "saga/" + *chosen.run, "receive", {{"name", chosen.signal}, {"payload", payload}});
+  const auto payload =
+      body_generator(from, random_)
+          .payload(fields == domains_.hints.payload_fields.end() ? std::set<std::string>() : fields->second);
+  return with_request(std::move(client), "saga/" + *chosen.run, "receive",
+                      {{"name", chosen.signal}, {"payload", payload}});
 }
 
 std::optional<client_script> live_workload::cancellation() {
@@ -331,9 +336,16 @@ std::optional<client_script> live_workload::start_of_run() {
   return with_request(std::move(client), std::move(entity), "startRun", {{"definition", saga.name}, {"input", input}});
 }
 
+std::optional<client_script> live_workload::repetition_of_focus() {
+  const auto focus = std::ranges::find(sent_, wanted_.focus, &client_script::name);
+  if (focus == sent_.end()) return std::nullopt;
+  if (actions_ > 1 && random_.percent(50)) return repetition(sent_.back());
+  return repetition(*focus, random_.percent(75));
+}
+
 /// The request again under a new command ID, as after a double click. If it has created its entity or run, the
 /// repetition usually creates another.
-std::optional<client_script> live_workload::repetition(const client_script& earlier) {
+std::optional<client_script> live_workload::repetition(const client_script& earlier, bool varies) {
   if (earlier.steps.empty() || !std::holds_alternative<ask_step>(earlier.steps.front())) return std::nullopt;
   auto client = new_client(earlier.is_operator);
   client.user = earlier.user;
@@ -341,8 +353,15 @@ std::optional<client_script> live_workload::repetition(const client_script& earl
   client.steps = {earlier.steps.front()};
   auto& ask = std::get<ask_step>(client.steps.front());
   const auto type = ask.entity.substr(0, ask.entity.find('/'));
+  if (const auto entity = find_entity(ask.entity, domains_.contracts); varies && entity && type != "saga") {
+    const auto from = sources_for(entity->key, client);
+    const auto& parameters = *entity->type->find_command(ask.command)->parameters;
+    ask.body = json::serialize(body_generator(from, random_).vary(json::parse(ask.body).as_object(), parameters));
+    if (!predicted(client)) return std::nullopt;
+  }
   if (random_.percent(10)) return client;
-  if (type == "saga" && ask.command == "startRun") ask.entity = ask.entity.substr(0, ask.entity.rfind('-') + 1) + client.name;
+  if (type == "saga" && ask.command == "startRun")
+    ask.entity = ask.entity.substr(0, ask.entity.rfind('-') + 1) + client.name;
   const auto same = predicted(client);
   if (!same || same->outcome.result != prediction::outcome::rejected) return client;
   ask.entity = type + "/" + choose_id(*find_aggregate(type, domains_.contracts).value(), 100);

@@ -25,7 +25,12 @@ struct extension {
   std::uint64_t seed = 0;
   /// Its first requests follow each other within milliseconds, to meet whatever is in progress at `from`.
   bool is_burst = false;
+  /// A client of the plan, or empty. Most requests repeat that client's, often with one value changed.
+  std::string focus = {};
 };
+
+/// A run that starts this soon after a request counts as its result.
+inline constexpr duration reaction_time_max = std::chrono::milliseconds{50};
 
 /// In a plan with a chaos phase of this length, idle time is skipped, so the workload can wait for distant timers.
 inline constexpr duration long_chaos_min = std::chrono::seconds{181};
@@ -72,7 +77,8 @@ class live_workload final : public client_source {
   std::optional<client_script> signal(bool awaited);
   std::optional<client_script> cancellation();
   std::optional<client_script> start_of_run();
-  std::optional<client_script> repetition(const client_script& earlier);
+  std::optional<client_script> repetition(const client_script& earlier, bool varies = false);
+  std::optional<client_script> repetition_of_focus();
   [[nodiscard]] client_script new_client(bool is_operator);
   [[nodiscard]] double weight_of(const prediction& predicted);
   std::string choose_id(const schema::aggregate_contract& type, std::uint32_t new_percent);

@@ -38,7 +38,8 @@ void value_pool::add_value(const boost::json::value& value, const schema::field&
   } else if (value.is_int64()) {
     if (value != 0) keep(&seen_values::numbers, value.get_int64(), field.name);
   } else if (const auto* const text = value.if_string(); text != nullptr && !text->empty()) {
-    if (!field.instant && field.enumeration == nullptr) return keep(&seen_values::texts, std::string(*text), field.name);
+    if (!field.instant && field.enumeration == nullptr)
+      return keep(&seen_values::texts, std::string(*text), field.name);
     if (const auto instant = parse_rfc3339(std::string(*text))) keep(&seen_values::instants, *instant, field.name);
   }
 }

@@ -126,8 +126,9 @@ void add_explore(CLI::App& sim, invocation& call) {
   explore->add_option("--runs", options.runs, "Stop after this number of runs")
       ->check(above_zero("a number of runs, such as 1000"));
   explore->add_flag("--stop-at-first", options.stop_at_first, "Stop at the first finding");
-  auto* fail_untested = explore->add_flag("--fail-untested", options.fail_untested,
-                                          "Exit with 1 if a command, event, saga step or compensation was never reached");
+  auto* fail_untested =
+      explore->add_flag("--fail-untested", options.fail_untested,
+                        "Exit with 1 if a command, event, saga step or compensation was never reached");
   explore
       ->add_option("--allow-untested", options.allowed_untested,
                    "A name from the summary, or its start and *, that may stay untested; repeatable")

@@ -99,7 +99,7 @@ result<sim::explorer::search_options> search_options_of(const sim_explore_option
       .hosted = options.hosted,
       .domains = options.domains,
       .workload = std::move(workload),
-.subsets = options.subsets,
+      .subsets = options.subsets,
       .method = method,
       .seed = options.seed ? *options.seed : std::random_device()(),
       .limits = {.seconds = 60 * (limited ? options.minutes : 1),
@@ -117,7 +117,8 @@ bool report_forbidden_gaps(const sim_explore_options& options, const sim::explor
   std::vector<std::string> names;
   for (const auto& part : summary.untested) {
     const auto allows = [&](std::string_view pattern) {
-      return pattern.ends_with('*') ? part.name.starts_with(pattern.substr(0, pattern.size() - 1)) : part.name == pattern;
+      return pattern.ends_with('*') ? part.name.starts_with(pattern.substr(0, pattern.size() - 1))
+                                    : part.name == pattern;
     };
     if (options.fail_untested && std::ranges::none_of(options.allowed_untested, allows)) names.push_back(part.name);
   }

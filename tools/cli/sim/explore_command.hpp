@@ -16,7 +16,7 @@ inline constexpr std::string_view default_strategy = "bandit";
 struct sim_explore_options {
   domain_list hosted;
   std::vector<domain_list> subsets;  ///< as for sim::search_space::create()
-  user_code code;  ///< already part of `hosted`
+  user_code code;                    ///< already part of `hosted`
   std::vector<std::string> domains;
   std::string workload;  ///< a scenario, as for `bv sim run`; empty: the domains' own
   std::string strategy = std::string(default_strategy);

@@ -29,8 +29,7 @@ void print_untested(const std::vector<sim::explorer::untested_part>& parts) {
     const auto last = std::find_if(first, parts.end(), [&](const auto& part) { return part.of != first->of; });
     std::printf("%s:\n", std::string(sim::explorer::untested_heading(first->of)).c_str());
     const auto shown_end = last - first > untested_shown_max ? first + untested_shown_max : last;
-    for (; first != shown_end; ++first)
-      std::printf("  %s\n", repl::harmless(sim::explorer::describe(*first)).c_str());
+    for (; first != shown_end; ++first) std::printf("  %s\n", repl::harmless(sim::explorer::describe(*first)).c_str());
     if (first != last) std::printf("  and %td more in the report\n", last - first);
     first = last;
   }
@@ -114,8 +113,9 @@ void print_search_json(const sim::explorer::search_summary& summary, const sim::
                                               {"replay", replay(found)}});
   boost::json::array untested;
   for (const auto& part : summary.untested)
-    untested.emplace_back(boost::json::object{
-        {"kind", std::string(sim::explorer::untested_kind_name(part.of))}, {"name", part.name}, {"reason", part.reason}});
+    untested.emplace_back(boost::json::object{{"kind", std::string(sim::explorer::untested_kind_name(part.of))},
+                                              {"name", part.name},
+                                              {"reason", part.reason}});
   boost::json::object probes;
   probes["reached"] = json_list_of(summary.probes(true));
   probes["never_reached"] = json_list_of(summary.probes(false));
@@ -124,9 +124,9 @@ void print_search_json(const sim::explorer::search_summary& summary, const sim::
                                   {"domains", json_list_of(summary.domains)},
                                   {"runs", summary.runs},
                                   {"invalid_plans", summary.invalid_plans},
-{"large_runs", summary.large_runs},
-{"large_cpu_seconds", summary.large_cpu_seconds},
-{"untested", std::move(untested)},
+                                  {"large_runs", summary.large_runs},
+                                  {"large_cpu_seconds", summary.large_cpu_seconds},
+                                  {"untested", std::move(untested)},
                                   {"cpu_seconds", summary.cpu_seconds},
                                   {"seconds", summary.seconds},
                                   {"states", summary.states},

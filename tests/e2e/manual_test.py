@@ -83,6 +83,9 @@ class manual_test(unittest.TestCase):
     def test_modules_and_tests_in_lua(self) -> None:
         self.follow("docs/develop/lua-tests.md")
 
+    def test_lua_invariants(self):
+        self.follow("docs/develop/lua-invariants.md")
+
     def test_schedules(self) -> None:
         self.follow("docs/concepts/schedules.md")
 

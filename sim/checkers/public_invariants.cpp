@@ -6,7 +6,6 @@
 
 #include "sim/checkers/invariant.hpp"
 #include "sim/checkers/read_events.hpp"
-#include "sim/checkers/system/replayed_system.hpp"
 
 namespace bv {
 namespace {

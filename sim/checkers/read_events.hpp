@@ -1,7 +1,9 @@
 #pragma once
 
+#include <algorithm>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "sim/observe/observation.hpp"
 
@@ -16,6 +18,15 @@ bool for_each_event(const observed_record& record, Each&& each) {
     each(std::as_const(event));
   }
   return true;
+}
+
+/// The order in which read models apply the records.
+inline std::vector<const observed_record*> in_causal_order(const std::vector<observed_record>& records) {
+  std::vector<const observed_record*> ordered;
+  ordered.reserve(records.size());
+  for (const auto& record : records) ordered.push_back(&record);
+  std::ranges::stable_sort(ordered, {}, [](const auto* record) { return std::pair(record->stamp, record->shard); });
+  return ordered;
 }
 
 /// Visits a variant with one lambda for each alternative that matters, and one for the rest.

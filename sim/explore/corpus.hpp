@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "runtime/random.hpp"
-#include "sim/explore/coverage.hpp"
+#include "sim/explore/features/coverage.hpp"
 #include "sim/plan/plan.hpp"
 
 namespace bv::sim::explorer {

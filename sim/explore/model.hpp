@@ -5,7 +5,7 @@
 
 #include "sim/explore/bandit.hpp"
 #include "sim/explore/corpus.hpp"
-#include "sim/explore/coverage.hpp"
+#include "sim/explore/features/coverage.hpp"
 #include "sim/explore/plan_rater.hpp"
 #include "sim/explore/policy.hpp"
 

@@ -96,7 +96,7 @@ class explore_test(unittest.TestCase):
         self.assertEqual(shlex.split(replay)[4:7], ["./" + finding["file"], "--lua", "it's.lua"])
 
     def test_an_undeclared_service_gets_advice_for_the_simulator(self):
-        (self.directory / "pay.lua").write_text(COUNTER + CALLS_A_SERVICE)
+        (self.directory / "pay.lua").write_text(COUNTER + CALLS_A_SERVICE.replace('"pay"', 'run.id:sub(1, 3)'))  # no constant names it
         self.assertIn("[[service]]", self.explore("--lua", "pay.lua", "--runs", "50", "--stop-at-first", "--no-shrink",
                                                   code=1).stdout)
 

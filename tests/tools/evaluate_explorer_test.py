@@ -12,14 +12,14 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[2]
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(ROOT / "tools"))
-from explorer_evaluation.bugs import SCENARIO_INVARIANTS, read_bugs, select_bugs
+from explorer_evaluation.bugs import SCENARIO_INVARIANTS, read_mutants, read_set
 from explorer_evaluation.results import Key, Results, Settings, Trial
 from explorer_evaluation.tables import complete_rows, render
 
-BUGS = select_bugs("tuning", [])
+BUGS = read_set("older-runtime")
+MUTANTS = [*read_mutants(newer=False), *read_mutants(newer=True)]
 FIRST, SECOND = BUGS[0].name, BUGS[1].name
 SUBSET = ("--bug", FIRST, "--strategy", "random", "--strategy", "bandit")
-PAGE = (ROOT / "docs/develop/explorer-evaluation.md").read_text()
 
 
 def report(detected_after=None, cpu_seconds=60, invariant="settles", reproduced=True):
@@ -33,9 +33,9 @@ def replay(*invariants, cpu_seconds=1):
 
 class bugs_test(unittest.TestCase):
     def test_the_halves_are_large_enough_mostly_real_and_split_by_date(self):
-        held_back = select_bugs("held-back", [])
-        self.assertLess(max(bug.date for bug in BUGS), min(bug.date for bug in held_back))
-        for bugs in (BUGS, held_back):
+        newer = read_set("runtime")
+        self.assertLess(max(bug.date for bug in BUGS), min(bug.date for bug in newer))
+        for bugs in (BUGS, newer):
             self.assertGreaterEqual(len(bugs), 12)
             self.assertGreater(sum(bug.origin != "invented" for bug in bugs), len(bugs) / 2)
 
@@ -43,7 +43,7 @@ class bugs_test(unittest.TestCase):
         patterns = ("sim/hunt/mutants_*.cpp", "actors/**/sim/mutants.cpp", "actors/shared/processor/sim/*.cpp", "protocols/**/sim/mutants.cpp")
         lists = "".join(path.read_text() for pattern in patterns for path in ROOT.glob(pattern))
         shipped = {path.stem for top in ("actors", "protocols") for path in ROOT.glob(f"{top}/**/scenarios/*.toml")}
-        for bug in read_bugs():
+        for bug in MUTANTS:
             with self.subTest(bug.name):
                 self.assertTrue(re.search(rf'\{{"{bug.name}",\s*"[A-Z]', lists))
                 self.assertNotIn(bug.invariant, SCENARIO_INVARIANTS)
@@ -52,29 +52,21 @@ class bugs_test(unittest.TestCase):
 
     def test_each_mutant_without_a_scenario_is_evaluated(self):
         listed = (ROOT / "sim/hunt/mutants_found.cpp").read_text().partition("evaluation_mutants()")[2]
-        self.assertLessEqual(set(re.findall(r'\{"([\w-]+)",', listed)), {bug.name for bug in read_bugs()})
+        self.assertLessEqual(set(re.findall(r'\{"([\w-]+)",', listed)), {bug.name for bug in MUTANTS})
 
 
 class tables_test(unittest.TestCase):
     def render(self, seconds):
-        trials = {Key(bug, strategy, number): Trial("found" if value < 60 else "missed", value, 1, "")
+        trials = {Key(bug, strategy, number): Trial("found" if value < 60 else "missed", value, 30, "", 2)
                   for (bug, strategy), values in seconds.items() for number, value in enumerate(values, 1)}
         results = Results(Settings("", 60, 1, "test"), trials)
         strategies = list(dict.fromkeys(strategy for _, strategy in seconds))
         return render(results, complete_rows(results, BUGS, strategies, 5), strategies)
 
-    def test_the_ratio_is_to_the_stronger_baseline_and_a_loss_is_to_any_baseline(self):
-        text = self.render({(FIRST, "storms"): [1], (FIRST, "random"): [20], (FIRST, "rl"): [10],
-                            (SECOND, "storms"): [60], (SECOND, "random"): [40], (SECOND, "rl"): [20]})
-        self.assertIn("Ratio to `random`", text)
-        self.assertIn("| `rl` | 15.0 (10.0 to 20.0) | 0.50 (0.50 to 0.50) | 2 of 2 | 0 % | 50 % | 100 % | 100 % |", text)
-        self.assertIn(f"| `rl` | 1 | `{FIRST}` (10.0 s, `storms` 1.0 s) |", text)
-
-    def test_a_miss_counts_with_the_cap_and_a_bug_that_nobody_finds_is_named(self):
+    def test_a_miss_counts_with_the_cap_and_one_trial_finds_a_bug(self):
         text = self.render({(FIRST, "random"): [10, 60], (SECOND, "random"): [60, 60]})
-        self.assertIn("| 35.0 (1/2) |", text)
-        self.assertIn("| `random` | 47.5 (", text)
-        self.assertTrue(text.endswith(f":\n\n- `{SECOND}`\n"))
+        for line in (f"| `{FIRST}` | 35.0 (1/2) |", "| All trials | 47.5 (1/4) |", "| Bugs found | 1 of 2 |", "| Runs per CPU second | 15.0 |"):
+            self.assertIn(line, text)
 
     def test_a_trial_counts_only_when_all_strategies_have_completed_it(self):
         self.assertIn("| 10.0 (1/1) | 5.0 (1/1) |", self.render({(FIRST, "random"): [10, 60], (FIRST, "rl"): [5]}))
@@ -91,7 +83,7 @@ class command_test(unittest.TestCase):
         self.program.chmod(0o755)
 
     def command(self, *options):
-        return [ROOT / "tools/evaluate_explorer", self.program, "--results", "results", "--trials", "1", "--jobs", "2", *options]
+        return [ROOT / "tools/evaluate_explorer", self.program, "--set", "older-runtime", "--results", "results", "--trials", "1", "--jobs", "2", *options]
 
     def evaluate(self, *options, status=0):
         done = subprocess.run(self.command(*options), cwd=self.directory, capture_output=True, text=True, timeout=60)
@@ -125,7 +117,7 @@ class command_test(unittest.TestCase):
 
     def test_a_finding_that_also_fails_without_the_mutant_fails_the_evaluation(self):
         self.install(run=replay("log_sound"))
-        self.assertIn("| 60.0 (0/1) | 60.0 (0/1) |", self.evaluate(*SUBSET, status=1))
+        self.assertIn("| Unrelated findings | 0 | 1 |", self.evaluate(*SUBSET, status=1))
         self.assertTrue((self.stored.parent / f"findings/{FIRST}-bandit-1.toml").is_file())
 
     def test_a_finding_that_does_not_replay_or_is_only_slow_is_not_a_detection(self):
@@ -142,27 +134,16 @@ class command_test(unittest.TestCase):
             self.assertIn(message, self.evaluate("--strategy", "bandit", "--jobs", "1", status=2))
             self.assertEqual(len(self.stored.read_text().splitlines()), 1)
 
-    def test_a_held_back_bug_needs_its_set(self):
-        self.assertIn("the set tuning has no bug", self.evaluate("--bug", select_bugs("held-back", [])[0].name, status=2))
+    def test_a_bug_needs_its_set(self):
+        self.assertIn("the set older-runtime has no bug", self.evaluate("--bug", read_set("runtime")[0].name, status=2))
 
-    def test_the_page_gets_only_a_whole_set(self):
-        page = self.directory / "page.md"
-        page.write_text(PAGE)
-        self.evaluate(*SUBSET, "--page", page, status=2)
-        self.evaluate("--strategy", "storms", "--strategy", "bandit", "--page", page, status=2)
-        self.evaluate("--bug", FIRST)
-        self.assertIn("trials are missing", self.evaluate("--report", "--page", page, status=2))
-        self.evaluate("--page", page)
-        before, tables, after = re.split("<!-- (?:Results|End) of tuning", page.read_text())
-        self.assertEqual([before, after], re.split("<!-- (?:Results|End) of tuning", PAGE)[::2])
-        self.assertEqual(tables.count("| 6.0 (1/1) |"), len(BUGS))
-
-    def test_the_page_counts_unrelated_findings(self):
-        page = self.directory / "page.md"
-        page.write_text(PAGE)
-        self.install(run=replay("log_sound"))
-        self.evaluate("--strategy", "storms", "--strategy", "random", "--strategy", "bandit", "--page", page, status=1)
-        self.assertIn(f"Trials with an unrelated finding: {len(BUGS)} of `bandit`.", page.read_text())
+    def test_a_domain_bug_is_planted_for_the_search_and_not_for_its_replay(self):
+        bug = read_set("tuning")[0]
+        self.install(bandit=f'cp "$6" searched.lua; {report(6)}', run=f'cp "$5" replayed.lua; {replay()}')
+        self.assertIn("| 6.0 (1/1) |", self.evaluate("--set", "tuning", "--bug", bug.name, "--strategy", "bandit"))
+        correct = (bug.domain / "domain.lua").read_text()
+        self.assertEqual((self.directory / "searched.lua").read_text(), correct.replace(bug.old, bug.new))
+        self.assertEqual((self.directory / "replayed.lua").read_text(), correct)
 
     def test_check_accepts_only_a_general_invariant(self):
         for invariant, status in (("settles", 0), ("awaited", 1)):

@@ -1,8 +1,5 @@
 #include "sim/checkers/system/replayed_system.hpp"
 
-#include <algorithm>
-#include <utility>
-
 #include "sagas/engine/domain.hpp"
 
 namespace bv::sim {
@@ -48,14 +45,6 @@ bool replayed_system::may_compensate(std::string_view id) const {
     if (facts.point_of_no_return_passed || facts.status == sagas::run::status::compensating) return false;
   }
   return true;
-}
-
-std::vector<const observed_record*> in_causal_order(const std::vector<observed_record>& records) {
-  std::vector<const observed_record*> ordered;
-  ordered.reserve(records.size());
-  for (const auto& record : records) ordered.push_back(&record);
-  std::ranges::stable_sort(ordered, {}, [](const auto* record) { return std::pair(record->stamp, record->shard); });
-  return ordered;
 }
 
 }  // namespace bv::sim

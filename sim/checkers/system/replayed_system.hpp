@@ -63,7 +63,4 @@ class replayed_system {
   std::map<std::string, replayed_run, std::less<>> runs_;
 };
 
-/// The order in which read models apply the records.
-std::vector<const observed_record*> in_causal_order(const std::vector<observed_record>& records);
-
 }  // namespace bv::sim

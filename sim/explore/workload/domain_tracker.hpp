@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "sim/checkers/system/replayed_system.hpp"
-#include "sim/explore/coverage.hpp"
+#include "sim/explore/features/coverage.hpp"
 #include "sim/explore/space/inventory.hpp"
 #include "sim/explore/workload/value_pool.hpp"
 

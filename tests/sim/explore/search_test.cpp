@@ -165,7 +165,7 @@ TEST_CASE("planner: the bandit derives plans from the corpus, and still draws ne
   runtime::random_source random(1);
   int derived = 0;
   for (int round = 0; round < 50; ++round) {
-    const auto next = plans.next(model, random);
+    const auto next = plans.next_large(model, random);
     REQUIRE(next.arm.has_value());
     if (*next.arm != draw_arm && next.what.where.nodes == parent.where.nodes) ++derived;
   }

@@ -1,4 +1,4 @@
-#include "sim/explore/coverage.hpp"
+#include "sim/explore/features/coverage.hpp"
 
 namespace bv::sim::explorer {
 

@@ -13,6 +13,8 @@
 #include "runtime/common/text.hpp"
 #include "sim/hunt/run_folder.hpp"
 #include "sim/plan/probes.hpp"
+#include "sim/plan/scenario/draw.hpp"
+#include "sim/plan/scenario/services.hpp"
 #include "storage/rocks/files/folder_lock.hpp"
 
 namespace bv::sim::explorer {
@@ -46,6 +48,7 @@ class search_loop {
     keep_error(save());
     if (first_invalid_ && summary_.invalid_plans == summary_.runs) return failure(*first_invalid_);
     if (plans.plans()) summary_.untested = find_untested(plans.plans()->domains(), usage_);
+    if (plans.plans()) warn_of_unused_services();
     summary_.problem = problem_;
     if (problem_) summary_.warnings.push_back(bv::describe(*problem_));
     update_summary();
@@ -117,6 +120,13 @@ class search_loop {
     }
   }
 
+  void warn_of_unused_services() {
+    if (!options_.workload) return;
+    for (const auto& name : http_service_names(sim::draw(*options_.workload, options_.workload->seeds.first)))
+      if (!had_effect(usage_, name))
+        summary_.warnings.push_back("no request took effect at the service " + name + "; check its name and paths");
+  }
+
   [[nodiscard]] bool is_interrupted() const { return options_.interrupted && options_.interrupted(); }
 
   void replay(const std::string& file) {
@@ -159,6 +169,9 @@ class search_loop {
     plans.learn(chosen, outcome, firsts, model_, random_);
     if (outcome.problem) return count_invalid(*outcome.problem);
     if (!outcome.broken) return;
+    // A finding would keep the missing table, and fail again after the user has added it.
+    if (const auto& what = outcome.broken->what; what.find("is parked: service_unknown") != what.npos)
+      return keep_error(failure(error_kind::invalid, "service_unknown", what));
     auto* const found = add_violation(summary_.findings, *outcome.broken, outcome.what);
     if (found == nullptr) return;
     update_summary();

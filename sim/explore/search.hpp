@@ -37,7 +37,7 @@ struct search_summary {
   std::vector<coverage_sample> samples;
   std::vector<finding> findings;        ///< in the order of detection
   std::vector<untested_part> untested;  ///< set at the end
-  std::optional<error> problem;         ///< `file_unwritable` or `no_process`, which ended the search; also a warning
+  std::optional<error> problem;         ///< what ended the search, such as `service_unknown`; also a warning
 
   [[nodiscard]] std::vector<std::string> probes(bool reached) const;
 };

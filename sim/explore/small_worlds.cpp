@@ -15,6 +15,8 @@ constexpr double live_workload_share = 0.45, script_share = 0.12;
 constexpr std::uint64_t extension_percent = 70;
 /// A longer workload is not extended further.
 constexpr std::size_t extended_clients_max = 60;
+/// A child saga may rely on its parent for a valid input. So many runs can show which sagas are children.
+constexpr std::uint64_t runs_without_possible_children = 150;
 
 }  // namespace
 
@@ -58,6 +60,11 @@ trial small_worlds::next(search_model& model, runtime::random_source& random) {
     chosen = branch ? extend(*branch, seed) : draw(seed);
   }
   chosen.uses_counts = learns_;
+  const bool has_other_requests =
+      !domains.commands.empty() || domains.started_sagas.size() > domains.possible_children.size();
+  if (chosen.live)
+    chosen.live->unstarted_sagas =
+        has_other_requests && runs_ < runs_without_possible_children ? domains.possible_children : children_;
   return chosen;
 }
 
@@ -65,12 +72,15 @@ void small_worlds::learn(const trial& chosen, const trial_result& outcome, const
                          search_model& model, runtime::random_source& random) {
   (chosen.recipe ? faults_cost_ : workloads_cost_) += outcome.cost;
   if (chosen.recipe) faults_.charge(*chosen.recipe, outcome.cost);
+  const auto& domains = plans_.domains();
+  ++runs_;
+  for (const auto& saga : domains.possible_children)
+    if (was_child(outcome.usage, saga)) children_.insert(saga);
   if (outcome.broken || outcome.problem) return;
   faults_.add(outcome.what, outcome.points, random);
-  const auto& domains = plans_.domains();
-  if (!domains.generates_requests() || !domains.workloads.empty()) return;
+  if (!domains.generates_requests()) return;
   const auto faults = disturbances_of(outcome.what);
-  if (faults == 0) recent_ = outcome.what;
+  if (faults == 0 && domains.workloads.empty()) recent_ = outcome.what;
   // What a fault alone has caused, such as a node that is down, is no reason to extend a workload.
   auto own = firsts;
   std::erase_if(own, [](const sighting& seen) { return !seen.is_of_domain; });

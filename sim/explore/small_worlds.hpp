@@ -3,7 +3,9 @@
 // Failures", 2014). Runs without faults look for new behaviour, and the enumerator then adds the faults.
 #pragma once
 
-#include <array>
+#include <optional>
+#include <set>
+#include <string>
 
 #include "sim/explore/enumeration/enumerator.hpp"
 #include "sim/explore/space/search_space.hpp"
@@ -32,6 +34,8 @@ class small_worlds {
   bool learns_;
   enumerator faults_;
   double workloads_cost_ = 0, faults_cost_ = 0;
+  std::uint64_t runs_ = 0;
+  std::set<std::string> children_;  ///< those of inventory::possible_children that another saga has started
   std::optional<plan> recent_;
 };
 

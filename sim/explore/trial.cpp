@@ -177,7 +177,8 @@ void run_trial(const trial& chosen, const search_model& model, const campaign_op
                                         .clients = live ? &*live : nullptr,
                                         .on_judged = on_judged});
   // A finding is a plan, so the verdict is that of a run without the live workload.
-  if (live && outcome && !outcome->ok() && !folder) outcome = sim::run(replayed, {.tracing = {}, .folder = {}});
+  if (live && outcome && !outcome->ok() && !folder)
+    outcome = sim::run(replayed, {.tracing = {}, .folder = {}, .feedback = chosen.observed});
   const auto actions = chosen.live ? chosen.live->actions : 0;
   send(outcome ? outcome_message(*outcome, driver.decisions(), actions) : problem_message(outcome.error()));
 }

@@ -22,6 +22,7 @@ class run_counter {
     saga_ = event.definition;
     steps_ = event.steps;
     ++(*counts_)["started " + saga_];
+    if (event.follower || event.parent) ++(*counts_)["child " + saga_];
     count("reached ", 0);
   }
   void operator()(const run::restarted& event) { (*this)(event.start); }
@@ -65,8 +66,11 @@ std::vector<std::pair<std::string, std::uint64_t>> counts_after(const usage_coun
   return found;
 }
 
-void add_untested(std::vector<untested_part>& parts, const schema::aggregate_contract& type,
-                  const usage_counts& counts) {
+/// A union needs two members, so the contract of a Lua aggregate with one event has a second.
+bool is_placeholder(const schema::event_type& event) { return event.name.starts_with("unusedEvent"); }
+
+void add_untested(std::vector<untested_part>& parts, const schema::aggregate_contract& type, const usage_counts& counts,
+                  const char* reason_if_unsent) {
   for (const auto& command : type.commands()) {
     const auto name = type.name() + "." + command.name;
     if (command.internal || command.sender == schema::sender::sagas || command.signal_seconds > 0 ||
@@ -75,10 +79,11 @@ void add_untested(std::vector<untested_part>& parts, const schema::aggregate_con
     const auto rejections = counts_after(counts, "rejected " + name + " ");
     const auto usual = std::ranges::max_element(rejections, {}, [](const auto& entry) { return entry.second; });
     parts.push_back(
-        {part_kind::command, name, rejections.empty() ? "no client sent it" : "usually rejected with " + usual->first});
+        {part_kind::command, name, rejections.empty() ? reason_if_unsent : "usually rejected with " + usual->first});
   }
   for (const auto& event : type.events())
-    if (const auto name = type.name() + "." + event.name; !event.replaced_by && !counts.contains("event " + name))
+    if (const auto name = type.name() + "." + event.name;
+        !event.replaced_by && !is_placeholder(event) && !counts.contains("event " + name))
       parts.push_back({part_kind::event, name, {}});
 }
 
@@ -128,6 +133,8 @@ usage_counts count_usage(const observations& seen) {
     if (const auto* const refused = std::get_if<operation::refused>(&request.outcome))
       ++counts["rejected " + name + " " + refused->why.code];
   }
+  for (const auto& [service, effects] : seen.effects)
+    if (!effects.empty()) counts["effect " + service] = effects.size();
   std::map<node_entity, run_counter> runs;
   for (const auto& record : seen.records) {
     if (record.entity.type() == "saga") {
@@ -143,8 +150,15 @@ usage_counts count_usage(const observations& seen) {
 
 std::vector<untested_part> find_untested(const space::inventory& domains, const usage_counts& counts) {
   std::vector<untested_part> parts;
-  for (const auto* const type : domains.tested_types) add_untested(parts, *type, counts);
-  for (const auto* const saga : domains.tested_sagas) add_untested(parts, *saga, domains.hints, counts);
+  for (const auto* const owner : domains.reported) {
+    for (const auto& type : owner->aggregates) {
+      const bool is_generated = std::ranges::count(domains.crowd_types, &type->contract()) > 0;
+      add_untested(parts, type->contract(), counts,
+                   is_generated ? "never sent; a field with a pattern may need an example" : "no client sent it");
+    }
+    for (const auto& saga : owner->definitions)
+      if (domains.find_saga(saga.name) == &saga) add_untested(parts, saga, domains.hints, counts);
+  }
   std::ranges::stable_sort(parts, {}, &untested_part::of);
   return parts;
 }

@@ -17,6 +17,13 @@ using usage_counts = std::map<std::string, std::uint64_t, std::less<>>;
 
 usage_counts count_usage(const observations& seen);
 
+/// Whether another saga has started a run of this one.
+inline bool was_child(const usage_counts& counts, const std::string& saga) { return counts.contains("child " + saga); }
+
+inline bool had_effect(const usage_counts& counts, const std::string& service) {
+  return counts.contains("effect " + service);
+}
+
 struct untested_part {
   enum class kind : std::uint8_t { command, event, saga, step, compensation };
   kind of = kind::command;

@@ -106,7 +106,13 @@ void runner::end_observations() {
   seen_.now = now();
   seen_.processor = world_.processor().books();
   for (const auto& [name, service] : world_.scripted()) seen_.effects[name] = service.effects();
-  seen_.has_lost_records = seen_.has_lost_records || !seen_.lost_records.empty();
+  // A former primary may act on records that it commits after the promotion, which no checker sees.
+  const auto forces_promotion = [](const fault& planned) {
+    const auto* const command = std::get_if<region_fault>(&planned.what);
+    return command != nullptr && command->force;
+  };
+  seen_.has_lost_records =
+      seen_.has_lost_records || !seen_.lost_records.empty() || std::ranges::any_of(what_.faults, forces_promotion);
   observed_ = true;
 }
 

@@ -98,7 +98,8 @@ class explore_test(unittest.TestCase):
     def test_an_undeclared_service_gets_advice_for_the_simulator(self):
         (self.directory / "pay.lua").write_text(COUNTER + CALLS_A_SERVICE.replace('"pay"', 'run.id:sub(1, 3)'))  # no constant names it
         self.assertIn("[[service]]", self.explore("--lua", "pay.lua", "--runs", "50", "--stop-at-first", "--no-shrink",
-                                                  code=1).stdout)
+                                                  code=2).stderr)
+        self.assertEqual(list(self.directory.glob(".bv-explore/*.toml")), [])
 
     def test_closed_descriptors_are_harmless_and_unwritten_results_are_errors(self):
         arguments = ["--lua", "sound.lua", "--runs", "1", "--no-state", "--json"]

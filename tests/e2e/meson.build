@@ -16,7 +16,8 @@ bare_tests = ['ca_test', 'caf_gateway_test', 'changed_rules_test', 'cluster_rest
 # What some runs leave out: what only measures, what has one thread, what takes minutes to do the same many times, and what looks at answers alone, on ways
 # through the node that others take as well.
 extra_suites = {'description_test': ['answers'], 'released_test': ['answers'], 'contracts_test': ['answers'],
-  'bench_test': ['bench'], 'sim_test': ['one-thread'], 'explore_test': ['one-thread'], 'record_test': ['one-thread'],
+  'bench_test': ['bench'], 'sim_test': ['one-thread'], 'explore_test': ['one-thread'], 'small_worlds_test': ['one-thread'],
+  'system_invariants_test': ['one-thread'], 'record_test': ['one-thread'],
   'backup_cut_rounds': ['rounds'], 'manual_test': ['answers'], 'rest_guide_test': ['answers'], 'released_backups_test': ['answers'],
   'chaos_test': ['rounds', 'long-rounds'],
   'chaos_policy_test': ['rounds', 'long-rounds'],
@@ -46,7 +47,7 @@ foreach name, seconds : {
   'description_test': 400,
   'disk_full_test': 600,
   'encryption_test': 240,
-  'explore_test': 600,
+  'explore_test': 600, 'small_worlds_test': 600,
   'flight_test': 240,
   'health_test': 300,
   'http_test': 240,

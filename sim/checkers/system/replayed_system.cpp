@@ -22,7 +22,7 @@ const runtime::aggregate_type* replayed_system::find_type(std::string_view name)
 
 void replayed_system::add(const entity_key& entity, const observed_event& event) {
   if (const auto* const type = find_type(entity.type()))
-    return entities(*type).try_emplace(std::string(entity.id()), *type).first->second.add(event.payload);
+    return entities(*type).try_emplace(std::string(entity.id()), *type).first->second.add(event);
   sagas::run::event decoded;
   if (entity.type() != "saga" || !sagas::run::contract::decode(event.payload, decoded)) return;
   auto& run = runs_[std::string(entity.id())];

@@ -19,7 +19,11 @@ class replayed_entity {
  public:
   explicit replayed_entity(const runtime::aggregate_type& type) : type_(type), state_(type.create()) {}
 
-  void add(bytes event) { events_.push_back(std::move(event)); }
+  void add(const observed_event& event) {
+    events_.push_back(event.payload);
+    is_deleted_ = type_.contract().deletes(event.ordinal);
+  }
+  [[nodiscard]] bool is_deleted() const { return is_deleted_; }
   [[nodiscard]] const std::vector<bytes>& events() const { return events_; }
   /// The encoded state after all events. Error: one of them cannot be applied.
   result<bytes> state();
@@ -29,6 +33,7 @@ class replayed_entity {
   std::unique_ptr<runtime::entity_state> state_;
   std::vector<bytes> events_;
   std::size_t applied_ = 0;
+  bool is_deleted_ = false;
 };
 
 struct replayed_run {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <set>
 #include <utility>
 
 #include "sim/explore/space/operations.hpp"
@@ -22,10 +23,11 @@ std::string world_kind(const plan& base) {
 }  // namespace
 
 std::size_t disturbances_of(const plan& what) {
-  const auto is_for_one_call = [](const service_response& table) { return !table.key.empty(); };
+  std::set<std::string_view> calls;
+  for (const auto& table : what.responses)
+    if (!table.key.empty()) calls.insert(table.key);
   const auto is_real = [](const fault& planned) { return !space::is_placeholder(planned); };
-  return static_cast<std::size_t>(std::ranges::count_if(what.faults, is_real) +
-                                  std::ranges::count_if(what.responses, is_for_one_call));
+  return calls.size() + static_cast<std::size_t>(std::ranges::count_if(what.faults, is_real));
 }
 
 void enumerator::add(const plan& base, fault_points found, runtime::random_source& random) {

@@ -17,6 +17,8 @@ using space::inventory;
 
 /// Longer than all attempts of a step with the default policy, and shorter than those of a compensation.
 constexpr duration unanswered_time = 3min;
+/// Likewise.
+constexpr std::uint32_t failed_attempts = 12;
 /// A compensation with the default policy can give up after half an hour.
 constexpr duration user_service_outage_max = 15min;
 constexpr duration built_in_service_outage_max = std::chrono::days{10};
@@ -147,8 +149,12 @@ void reject_call(faulted_plan& target) {
   sometimes_continue_after(target, {});
 }
 
+/// The service recovers, because a compensation that needs the call's result repeats the call.
 void fail_call(faulted_plan& target) {
-  response_to_call(target).behaviour = sagas::mock_response::fail;
+  auto failing = response_to_call(target);
+  failing.behaviour = sagas::mock_response::fail;
+  failing.times = failed_attempts;
+  target.what.responses.insert(target.what.responses.begin(), std::move(failing));
   sometimes_continue_after(target, 5s);
 }
 

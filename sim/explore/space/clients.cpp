@@ -126,7 +126,8 @@ void add_generated_clients(plan& target, const inventory& domains, chooser& rand
       if (random.percent(std::max(1U, share_percent(domains.crowd_types.size()))))
         add_crowd(target, domains, *type, shape, random);
     for (const auto* saga : domains.started_sagas)
-      if (random.percent(std::max(1U, share_percent(domains.started_sagas.size()))))
+      if (!domains.possible_children.contains(saga->name) &&
+          random.percent(std::max(1U, share_percent(domains.started_sagas.size()))))
         for (auto left = random.number(1, 3); left > 0; --left) add_saga_client(target, *saga, shape.think, random);
   }
 }

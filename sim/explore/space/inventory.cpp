@@ -26,8 +26,10 @@ bool is_application(const domain& candidate) {
   return !candidate.choice && (!candidate.aggregates.empty() || std::ranges::any_of(candidate.definitions, takes_json));
 }
 
-/// Whether `follower` reacts to an event of `source`.
-bool reacts_to(const domain& follower, const domain& source) {
+/// Whether `follower` reacts to an event of `source`, or its code names one of that domain's types.
+bool depends_on(const domain& follower, const domain& source) {
+  for (const auto& type : source.aggregates)
+    if (follower.playbook && follower.playbook->hints.names.contains(type->contract().name())) return true;
   for (const auto& reaction : follower.reactions)
     for (const auto& type : source.aggregates)
       if (type->contract().name() == reaction.type) return true;
@@ -54,7 +56,7 @@ selection select_default(const std::vector<domain>& all) {
   const bool has_application = std::ranges::any_of(all, is_application);
   selection selected;
   for (const auto& candidate : all) {
-    const auto needs_it = [&](const domain& other) { return is_application(other) && reacts_to(other, candidate); };
+    const auto needs_it = [&](const domain& other) { return !other.choice && depends_on(other, candidate); };
     if (is_application(candidate) ||
         (declares_workloads(candidate) && (!has_application || std::ranges::any_of(all, needs_it))))
       selected.push_back(&candidate);
@@ -82,6 +84,11 @@ void add_started_sagas(inventory& found, const domain& source) {
   for (const auto& saga : source.definitions) {
     if (found.find_saga(saga.name) != &saga || !saga.input_from_json) continue;
     if (!saga.users_can_start && (!source.reactions.empty() || is_started_by_code(found, saga))) continue;
+    const auto may_start_it = [&](const sagas::definition* other) {
+      return other != &saga && !found.hints.step_lines.contains(other->name);
+    };
+    if (!saga.users_can_start && std::ranges::any_of(found.tested_sagas, may_start_it))
+      found.possible_children.insert(saga.name);
     if (saga.input_type)
       found.started_sagas.push_back(&saga);
     else
@@ -110,12 +117,6 @@ result<void> add_workloads(inventory& found, const domain& source, const std::ve
     found.workloads.push_back({declared.weight, std::move(tables), smallest_host(source, subsets)});
   }
   return {};
-}
-
-/// Handlers compare the names of commands and events too, but no text field needs those.
-void drop_declared_names(source_hints& hints, const schema::aggregate_contract& type) {
-  for (const auto& command : type.commands()) hints.texts.erase(command.name);
-  for (const auto& event : type.events()) hints.texts.erase(event.name);
 }
 
 void describe_domain(inventory& found, const domain& source) {
@@ -173,12 +174,16 @@ result<inventory> take_inventory(const domain_list& hosted, const std::vector<st
   if (base) sample = draw(*base, base->seeds.first);
   if (base && (!sample.clients.empty() || !sample.props.empty())) found.workloads.push_back({1, *base});
   const bool workload_is_given = !found.workloads.empty();
+  for (const auto* source : selected) describe_domain(found, *source);
   for (const auto* source : selected) {
-    describe_domain(found, *source);
     if (!workload_is_given) BV_TRY(add_workloads(found, *source, subsets));
+    if (found.built_in || !source->choice) found.reported.push_back(source);
   }
-  for (const auto* const type : found.tested_types) drop_declared_names(found.hints, *type);
-  for (const char* const lua_type : {"boolean", "nil", "number", "string", "table"}) found.hints.texts.erase(lua_type);
+  const auto has_unknown_steps = [&](const sagas::definition* saga) {
+    return saga->function && !found.hints.step_lines.contains(saga->name);
+  };
+  if (!found.built_in && std::ranges::any_of(found.tested_sagas, has_unknown_steps))
+    found.warnings.emplace_back("the summary can list unreached steps only for step lists and Lua workflows");
   warn_of_missing_doubles(found, sample.responses);
   if (found.workloads.empty() && found.crowd_types.empty() && found.started_sagas.empty()) return nothing;
   return found;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -31,10 +32,14 @@ struct inventory {
   std::vector<weighted_workload> workloads;                  ///< each plan has one of them, if there are any
   std::vector<const schema::aggregate_contract*> crowd_types;
   std::vector<const sagas::definition*> started_sagas;  ///< that clients start with a generated input
+  /// Those of `started_sagas` that another workflow may start, as far as the hints can tell.
+  std::set<std::string> possible_children;
   /// The commands of `crowd_types` that clients may send.
   std::vector<std::pair<const schema::aggregate_contract*, const schema::command_type*>> commands;
   std::vector<const schema::aggregate_contract*> tested_types;  ///< of the domains that get a workload
   std::vector<const sagas::definition*> tested_sagas;           ///< likewise; the versions that new runs use
+  /// The domains whose untested parts are reported: the user's own, or else all that get a workload.
+  std::vector<const domain*> reported;
   source_hints hints;
   std::vector<std::string> undeclared_services;  ///< HTTP services that sagas call, and no table declares
   std::optional<scenario> service_tables;        ///< only its [[service]] and [[expect_calls]] tables are used

@@ -17,6 +17,7 @@ using schema::kind;
 
 constexpr int body_depth_max = 5;
 constexpr int value_attempts_max = 8;
+constexpr std::size_t pattern_spread_max = 24;
 /// Small amounts of money are multiples of this many minor units.
 constexpr std::int64_t money_unit = 1000;
 /// Of a number without a declared limit. A handler may well loop over it.
@@ -177,7 +178,9 @@ std::string body_generator::new_text(const schema::field& field) {
   if (const auto example = example_of(field); example.is_string() && random_.percent(50))
     return std::string(example.get_string());
   if (text_fits(field, day)) return day;
-  if (field.bounds.matches) plain = text_for_pattern(field.bounds.matches->expression(), random_.source());
+  for (std::size_t spread = 0; field.bounds.matches && spread < pattern_spread_max; ++spread)
+    if (plain = text_for_pattern(field.bounds.matches->expression(), random_.source(), spread); text_fits(field, plain))
+      return plain;
   const auto length = std::min(field.bounds.min_length.value_or(0), 4 * generated_length_max);
   if (plain.size() < length) plain.resize(length, plain.empty() ? 'a' : plain.back());
   return plain;

@@ -64,8 +64,9 @@ class body_generator {
   bool is_varying_ = false;
 };
 
-/// The word of `sources::one_word`, and the first ID of every type in such a run.
-inline constexpr char common_word[] = "a";
+/// The word of `sources::one_word`, and the first ID of every type in such a run. A finding's signature ignores it, as it
+/// does any word with a digit.
+inline constexpr char common_word[] = "a1";
 
 /// An element of a list that is not empty, and more often a late one.
 template <class Value>

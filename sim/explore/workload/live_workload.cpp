@@ -329,6 +329,7 @@ std::optional<client_script> live_workload::cancellation() {
 std::optional<client_script> live_workload::start_of_run() {
   if (domains_.started_sagas.empty()) return std::nullopt;
   const auto& saga = *random_.element(domains_.started_sagas);
+  if (wanted_.unstarted_sagas.contains(saga.name)) return std::nullopt;
   auto client = new_client(true);
   const auto from = sources_for({}, client);
   const auto input = json::serialize(body_generator(from, random_).message(saga.input_type()));

@@ -9,6 +9,7 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -27,6 +28,7 @@ struct extension {
   bool is_burst = false;
   /// A client of the plan, or empty. Most requests repeat that client's, often with one value changed.
   std::string focus = {};
+  std::set<std::string> unstarted_sagas = {};  ///< it starts no runs of these
 };
 
 /// A run that starts this soon after a request counts as its result.

@@ -13,7 +13,8 @@ constexpr int pattern_depth_max = 32;
 
 class pattern_reader {
  public:
-  pattern_reader(std::string_view pattern, runtime::random_source& random) : rest_(pattern), random_(random) {}
+  pattern_reader(std::string_view pattern, runtime::random_source& random, std::size_t spread)
+      : rest_(pattern), random_(random), spread_(spread) {}
 
   std::string alternatives(int depth = 0) {
     std::vector<std::string> options(1);
@@ -97,27 +98,35 @@ class pattern_reader {
   }
 
   std::size_t repetitions() {
-    std::size_t count = 1;
-    if (skip("*") || skip("?")) {
-      count = random_.below(2);
+    std::size_t min = 1, max = pattern_text_size_max;
+    if (skip("?")) {
+      min = max = random_.below(2);
+    } else if (skip("*")) {
+      min = random_.below(2);
     } else if (skip("{")) {
-      std::from_chars(rest_.data(), rest_.data() + rest_.size(), count);
+      const auto bounds = rest_.substr(0, rest_.find('}'));
+      const auto* const end = std::from_chars(bounds.data(), bounds.data() + bounds.size(), min).ptr;
+      if (end == bounds.data() + bounds.size())
+        max = min;
+      else
+        std::from_chars(end + 1, bounds.data() + bounds.size(), max);
       skip_past("}");
     } else if (!skip("+")) {
       return 1;
     }
     skip("?");
-    return std::min(count, pattern_text_size_max);
+    return std::min({min + (spread_ == 0 ? 0 : random_.below(spread_ + 1)), max, pattern_text_size_max});
   }
 
   std::string_view rest_;
   runtime::random_source& random_;
+  const std::size_t spread_;
 };
 
 }  // namespace
 
-std::string text_for_pattern(std::string_view pattern, runtime::random_source& random) {
-  return pattern_reader(pattern, random).alternatives();
+std::string text_for_pattern(std::string_view pattern, runtime::random_source& random, std::size_t spread) {
+  return pattern_reader(pattern, random, spread).alternatives();
 }
 
 }  // namespace bv::sim::explorer

@@ -4,8 +4,3 @@ unit_tests += {'sim_checkers': {'program': 'sim', 'suite': 'sim/checkers',
     'linearizable_test.cpp', 'linearize_test.cpp', 'log_sound_test.cpp', 'one_state_test.cpp', 'read_models_test.cpp',
     'rejections_test.cpp', 'replicas_test.cpp', 'sagas_end_test.cpp', 'stale_is_committed_test.cpp', 'timers_fire_test.cpp',
     'schedules/fire_once_test.cpp', 'tracing/traces_connected_test.cpp')}}
-if has_all_apps
-  test('sim system_invariants_test', import('python').find_installation('python3'), args: files('system/system_invariants_test.py'),
-    env: {'BV_BINARY': bv.full_path(), 'PYTHONDONTWRITEBYTECODE': '1', 'PYTHONPATH': meson.project_source_root() / 'tests/e2e'},
-    depends: bv, suite: 'sim/checkers', timeout: 600)
-endif

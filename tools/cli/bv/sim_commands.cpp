@@ -1,7 +1,9 @@
 #include "tools/cli/bv/sim_commands.hpp"
 
 #include <CLI/CLI.hpp>
+#include <algorithm>
 #include <cstdio>
+#include <filesystem>
 #include <memory>
 
 #include "protocols/command_line/above_zero.hpp"
@@ -48,6 +50,11 @@ int run_with_code(const program& whole, const std::string& scenario, Options opt
 int explore_with_code(const program& whole, sim_explore_options options) {
   const auto chosen = with_simulated_apps(whole, options.workload, options.code.config_file);
   if (!chosen) return refuse_simulation(chosen.error());
+  if (std::error_code ignored; options.code.config_file.empty() && options.code.lua_files.empty() &&
+                               options.domains.empty() &&
+                               std::ranges::count(*whole.domains, nullptr, &domain::choice) == 0 &&
+                               std::filesystem::exists("node.toml", ignored))
+    std::fputs("warning: this explores the built-in domains; for your project, add --config node.toml\n", stderr);
   const auto single_apps = single_app_programs(*chosen);
   const auto* const narrowed = smallest_sufficient(single_apps, options);
   if (narrowed == nullptr && options.code.lua_files.empty() && options.code.config_file.empty())

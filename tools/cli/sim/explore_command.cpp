@@ -144,6 +144,7 @@ result<bool> explore_and_report(const sim_explore_options& options) {
   explore_progress progress;
   request.on_progress = [&](const sim::explorer::search_summary& state) { progress.show(state); };
   auto summary = sim::explorer::search(request);
+  if (summary) progress.show(*summary);  // the last warnings
   progress.clear();
   if (!summary) return failure(summary.error());
 

@@ -81,6 +81,7 @@ void print_search_text(const sim::explorer::search_summary& summary, const sim::
     if (found.file.empty()) continue;
     std::printf("  scenario: %s (%zu of %zu steps and faults%s)\n", found.file.c_str(), sim::size_of(found.failing),
                 found.size, found.reproduced ? "" : "; no replay has confirmed it");
+    if (found.known) std::printf("  it has its own services and expected calls; delete it if you have changed those\n");
     std::printf("  replay: %s\n", replay(found).c_str());
     if (const auto command = inspect(found); !command.empty()) std::printf("  inspect: %s\n", command.c_str());
   }

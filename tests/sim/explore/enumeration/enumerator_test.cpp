@@ -37,7 +37,7 @@ fault_points points_of(const plan& base) {
   const auto keep = [&](const observations& seen, timestamp began) {
     found = find_fault_points(base, seen, began, base.time.chaos);
   };
-  REQUIRE(required(run(base, {.tracing = {}, .folder = {}, .on_judged = keep})).ok());
+  REQUIRE(required(sim::run(base, {.tracing = {}, .folder = {}, .on_judged = keep})).ok());
   return found;
 }
 
@@ -98,7 +98,7 @@ TEST_CASE("enumerator: the plans of every recipe are valid, and a correct progra
     faults.charge(next.recipe, 1);
     CAPTURE(recipes()[next.recipe].name);
     for (const auto& problem : check_scenario(next.what)) FAIL_CHECK(bv::describe(problem));
-    if (used.insert(next.recipe).second) CHECK(required(run(next.what, {})).ok());
+    if (used.insert(next.recipe).second) CHECK(required(sim::run(next.what, {})).ok());
   }
   CHECK(used.size() >= 11);
 }

@@ -13,7 +13,7 @@ TEST_CASE("pattern text: it matches the patterns that contracts commonly have") 
     const schema::pattern pattern(expression);
     runtime::random_source random(1);
     for (int round = 0; round < 50; ++round) {
-      const auto text = text_for_pattern(expression, random);
+      const auto text = text_for_pattern(expression, random, static_cast<std::size_t>(round) % 5);
       CAPTURE(expression);
       CAPTURE(text);
       REQUIRE(pattern.matches(text));

@@ -323,6 +323,7 @@ result<std::vector<domain>> definitions::domains(const std::vector<domain>& comp
     for (const auto& [version, what] : versions)
       if (const auto* dormant = what.declaration.if_contains("dormant"); !dormant || *dormant != true)
         add_source_hints(book->hints, what.rules, name);
+  for (const auto& type : shared.aggregates) drop_member_names(book->hints, type->contract());
   for (const auto& [name, what] : views_) {
     BV_ASSIGN(auto one, make_lua_view(what, known));
     shared.views.push_back(std::move(one));

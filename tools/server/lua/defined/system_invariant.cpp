@@ -57,10 +57,35 @@ void set_body_members(lua_State* in, std::string_view body) {
   if (!body.empty() && decode_json(in, body)) lua_setfield(in, -2, "json");
 }
 
+/// __index of a table whose absent fields are in its upvalue, between spaces.
+int read_absent_field(lua_State* in) {
+  const auto name = lua_type(in, 2) == LUA_TSTRING ? std::string(text_at(in, 2)) : "?";
+  const auto known = text_at(in, lua_upvalueindex(1));
+  if (known.find(" " + name + " ") != known.npos) return 0;
+  raise_invalid(in, "script_failed", "there is no field '" + name + "'; the fields are:" + std::string(known));
+}
+
+/// __index of a table by ID.
+int read_absent_id(lua_State* in) {
+  if (lua_type(in, 2) != LUA_TNUMBER) return 0;
+  raise_invalid(in, "script_failed", "the keys of this table are IDs, which are strings; loop over it with pairs");
+}
+
+/// Pushes a table in which reading a field is an error unless `fields` has it. Null: any string is allowed.
+void push_checked_table(lua_State* in, const char* fields) {
+  lua_newtable(in);
+  lua_newtable(in);
+  lua_pushstring(in, fields);
+  lua_pushcclosure(in, fields == nullptr ? read_absent_id : read_absent_field, 1);
+  lua_setfield(in, -2, "__index");
+  lua_setmetatable(in, -2);
+}
+
 int system_entities(lua_State* in) {
   const auto& type = type_argument(in);
-  lua_newtable(in);
+  push_checked_table(in, nullptr);
   for (auto& [id, entity] : view_of(in).replayed.entities(type)) {
+    if (entity.is_deleted()) continue;
     push_message(in, type.contract().state(), value_or_raise(in, entity.state()));
     lua_setfield(in, -2, id.c_str());
   }
@@ -71,7 +96,7 @@ int system_state(lua_State* in) {
   const auto& type = type_argument(in);
   auto& entities = view_of(in).replayed.entities(type);
   const auto found = entities.find(text_argument(in, 3));
-  if (found == entities.end()) return lua_pushnil(in), 1;
+  if (found == entities.end() || found->second.is_deleted()) return lua_pushnil(in), 1;
   push_message(in, type.contract().state(), value_or_raise(in, found->second.state()));
   return 1;
 }
@@ -99,7 +124,7 @@ const sagas::definition* find_saga(const domain_list& hosted, std::string_view n
 }
 
 void push_run(lua_State* in, const sim::replayed_run& run, const sagas::definition* saga) {
-  lua_newtable(in);
+  push_checked_table(in, " status waiting input output fault ");
   set_text_member(in, "status", to_string(run.facts.status));
   lua_pushboolean(in, run.facts.waits());
   lua_setfield(in, -2, "waiting");
@@ -120,7 +145,7 @@ int system_runs(lua_State* in) {
   const auto& view = view_of(in);
   const auto name = text_argument(in, 2);
   if (find_saga(view.hosted, name, 0) == nullptr) raise_invalid(in, "script_failed", "there is no saga '" + name + "'");
-  lua_newtable(in);
+  push_checked_table(in, nullptr);
   for (const auto& [id, run] : view.replayed.runs()) {
     if (run.facts.definition != name) continue;
     push_run(in, run, find_saga(view.hosted, name, run.facts.version));
@@ -132,13 +157,21 @@ int system_runs(lua_State* in) {
 int system_effects(lua_State* in) {
   auto& view = view_of(in);
   view.has_read_effects = true;
-  const auto found = view.seen.effects.find(text_argument(in, 2));
+  const auto name = text_argument(in, 2);
+  const auto found = view.seen.effects.find(name);
   lua_newtable(in);
-  if (found == view.seen.effects.end()) return 1;  // the scenario need not declare a service that it never calls
+  if (found == view.seen.effects.end()) {
+    // A scenario need not declare a service that it never calls.
+    const auto names_it = [&](const sim::playbook* book) {
+      return book->hints.services.contains(name) || book->hints.names.contains(name);
+    };
+    if (std::ranges::any_of(sim::playbooks_of(view.hosted), names_it)) return 1;
+    raise_invalid(in, "script_failed", "no [[service]] table declares '" + name + "', and no Lua saga names it");
+  }
   lua_Integer position = 0;
   for (const auto& effect : found->second) {
     if (effect.at > view.until) break;
-    lua_newtable(in);
+    push_checked_table(in, " method path body json key at response ");
     set_text_member(in, "method", effect.method);
     set_text_member(in, "path", effect.path);
     set_text_member(in, "key", effect.key);

@@ -2,7 +2,7 @@
 # covers: tools/server/lua/defined/source_hints.cpp tools/cli/bv/simulation/apps_under_test.cpp
 """Generated requests, enumerated faults and the list of untested parts, on the domains of the evaluation and on small ones.
 
-    PYTHONPATH=tests/e2e python3 tests/sim/explore/small_worlds_test.py
+    python3 tests/e2e/small_worlds_test.py
 """
 import json
 import subprocess
@@ -13,7 +13,7 @@ from pathlib import Path
 from bv_node import binary, temporary_folder
 
 sys.dont_write_bytecode = True
-sys.path.insert(0, str(Path(__file__).resolve().parents[3] / "tools"))
+sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "tools"))
 from explorer_evaluation.bugs import read_set
 
 BUGS = {bug.name: bug for name in ("tuning", "held-back") for bug in read_set(name)}
@@ -37,6 +37,8 @@ saga("guard", {
     if run:call(state_of("safe", input.safe)).opened then
       run:sleep(seconds(1))
     end
+    --[[ run:sleep(seconds(2))
+    run:sleep(seconds(3)) ]] log("run:wait(nothing)")
     run:call(http("alarm", "POST", {"rings"}))
   end,
 })
@@ -99,6 +101,25 @@ class small_worlds_test(unittest.TestCase):
         self.assertIn("Events never emitted:\n  safe.opened\n", done.stdout)
         self.assertIn("not tested: safe.opened, guard:", done.stderr)
         self.explore_source(SAFE, "--fail-untested", "--allow-untested", "safe.*", "--allow-untested", f"guard:safe.lua:{SLEEP_LINE}", runs=20, code=0)
+
+    def test_a_compensation_that_needs_the_result_of_a_failing_call_is_no_finding(self):
+        source = SAFE.replace('{"rings"}))', '{"rings"}), {compensate = function(ring) return http("alarm", "DELETE", {ring.json.id}) end})')
+        self.explore_source(source, runs=150, code=0)
+
+    def test_one_event_and_a_pattern_with_a_length_are_fully_tested(self):
+        self.explore_source("""aggregate("payee", {state = {iban = "text"}, events = {saved = {}},
+            commands = {save = {iban = {"text", min = 15, max = 22, pattern = "[A-Z]{2}[0-9]{2}([A-Z0-9]{4})+"}}},
+            decide = function() return {"saved"} end, evolve = function() end})""", "--fail-untested", runs=3, code=0)
+
+    def test_a_built_in_domain_that_the_code_calls_gets_its_workload_and_is_not_reported(self):
+        source = """saga("look", {input = {account = {"text", min = 1, refers = "account"}}, run = function(run, input)
+              if not run:call(state_of("account", input.account)) then reject("no_account") end
+            end})"""
+        self.explore_source(source, "--fail-untested", runs=20, code=0)
+
+    def test_a_service_that_is_never_called_gets_a_warning(self):
+        (self.folder / "typo.toml").write_text('name = "typo"\n[[service]]\nname = "alram"\nstatus = 200\n')
+        self.assertIn("no request took effect at the service alram", self.explore_source(SAFE, "--workload", "typo.toml", runs=2, code=0).stderr)
 
     def test_the_expected_calls_of_a_workload_are_checked(self):
         tables = 'name = "calls"\n[[service]]\nname = "alarm"\nstatus = 200\n[[expect_calls]]\nservice = "alarm"\n'

@@ -1,7 +1,7 @@
 # covers: sim/checkers/system/*.cpp tools/server/lua/defined/system_invariant.cpp
 """Lua invariants across entities, and `repeated_effect`, in written scenarios.
 
-    PYTHONPATH=tests/e2e python3 tests/sim/checkers/system/system_invariants_test.py
+    python3 tests/e2e/system_invariants_test.py
 """
 import json
 import subprocess
@@ -52,6 +52,25 @@ at = "100ms"
 do = "restore"
 at = "3s"
 """
+# The former primary accepts the bill after the promotion.
+PROMOTES = SCENARIO.replace('name = "ada"', 'name = "ada"\nstart = "2s"') + """
+[world]
+nodes = 2
+replicas = 1
+[regions]
+west_nodes = 1
+[[fault]]
+do = "link"
+at = "1s"
+between = ["east", "west"]
+cut = true
+lasts = "2s"
+[[fault]]
+do = "region"
+at = "1s"
+node = "n2"
+force = true
+"""
 
 
 class system_invariants_test(unittest.TestCase):
@@ -97,10 +116,17 @@ class system_invariants_test(unittest.TestCase):
         invariant = 'invariant("paid", {at_end = function(system) return #system:effects("bank") == 0 end})'
         self.assertEqual(len(self.violations(DOMAIN + invariant)), 1)
         self.assertEqual(self.violations(DOMAIN + invariant, LOSES_RECORDS), [])
+        self.assertEqual(self.violations(DOMAIN + invariant, PROMOTES), [])
+
+    def test_a_deleted_entity_has_no_state(self):
+        invariant = 'invariant("kept", {at_end = function(system) return not system:state("bill", "b1") and not system:entities("bill").b1 end})'
+        self.assertEqual(self.violations(DOMAIN.replace("settled = {}", "settled = {deletes = true}") + invariant), [])
 
     def test_mistakes_are_named(self):
         for expression, message in (('system:entities("bil")', "no aggregate 'bil'"), ('system:runs("pai")', "no saga 'pai'"),
-                                    ('system.entities("bill")', "with a colon")):
+                                    ('system.entities("bill")', "with a colon"), ('system:effects("bnak")', "declares 'bnak'"),
+                                    ('system:runs("pay")["pay-b1"].staus', "no field 'staus'"), ('system:effects("bank")[1].jsn', "no field 'jsn'"),
+                                    ('system:entities("bill")[1]', "with pairs")):
             [violation] = self.violations(DOMAIN + f'invariant("odd", {{at_end = function(system) return {expression} end}})')
             self.assertIn(message, violation)
         for declaration, message in (("at_end = 1", "must be a function"), ('on = {["bill.isued"] = function() end}', "did you mean 'issued'"),

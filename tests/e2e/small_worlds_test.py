@@ -73,7 +73,7 @@ class small_worlds_test(unittest.TestCase):
     def test_bugs_that_need_references_lists_signals_timers_races_and_lost_responses_are_found(self):
         for name, invariant in (("delivery.repeated-dish", "no_dish_oversold"), ("freight.proof-trusted", "handlers_succeed"),
                                 ("lending.lapsed-offer-keeps-credit", "credit_follows_loans"), ("lending.withdraw-during-payout", "sagas_end"),
-                                ("hotel.retry-new-key", "repeated_effect")):
+                                ("hotel.retry-new-key", "repeated_effect"), ("hotel.cancellable-confirm", "guests_pay_what_they_owe")):
             with self.subTest(name):
                 bug = BUGS[name]
                 done = self.explore(*bug.arguments(self.folder, True), *bug.search_arguments(), "--json", runs=1000, code=1)

@@ -1,10 +1,11 @@
-"""The sets of bugs: mutants of the runtime from bugs.toml, and edits of the Lua domains in domains/."""
+"""The sets of bugs: mutants of the runtime from bugs.toml, and edits of the Lua domains in DOMAINS."""
 import tomllib
 from dataclasses import dataclass
 from datetime import date
 from pathlib import Path
 
 HERE = Path(__file__).parent
+DOMAINS = HERE.parents[1] / "tests/sim/explore/domains"
 DOMAIN_SETS = {"tuning": ("delivery", "lending"), "held-back": ("freight", "hotel")}
 SETS = (*DOMAIN_SETS, "correct", "runtime", "older-runtime")
 # These check what one scenario expects, so they are not general invariants.
@@ -64,7 +65,7 @@ def read_mutants(newer: bool) -> list[Mutant]:
 
 
 def read_domain_bugs(name: str) -> list[DomainBug]:
-    domain = HERE / "domains" / name
+    domain = DOMAINS / name
     tables = tomllib.loads((domain / "bugs.toml").read_text(encoding="utf-8"))["bug"]
     return [DomainBug(f"{name}.{bug}", domain, scenario=str(domain / f"witnesses/{bug}.toml"), **table) for bug, table in tables.items()]
 
@@ -73,7 +74,7 @@ def read_set(name: str) -> list[Bug]:
     if name in DOMAIN_SETS:
         return [bug for domain in DOMAIN_SETS[name] for bug in read_domain_bugs(domain)]
     if name == "correct":
-        return [DomainBug(domain, HERE / "domains" / domain) for domains in DOMAIN_SETS.values() for domain in domains]
+        return [DomainBug(domain, DOMAINS / domain) for domains in DOMAIN_SETS.values() for domain in domains]
     return list(read_mutants(newer=name == "runtime"))
 
 

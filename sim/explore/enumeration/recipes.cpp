@@ -23,6 +23,8 @@ constexpr std::uint32_t failed_attempts = 12;
 constexpr duration user_service_outage_max = 15min;
 constexpr duration built_in_service_outage_max = std::chrono::days{10};
 constexpr duration pause_max = 40s;
+/// An idle cluster is expensive, so only the start of a plan moves to one.
+constexpr duration cluster_time_max = 20s;
 
 duration time_of(const fault_point& point) { return std::chrono::ceil<std::chrono::milliseconds>(point.at); }
 
@@ -90,6 +92,10 @@ bool at_call(const plan&, const fault_point& point, const inventory&) { return p
 bool at_failing_call(const plan&, const fault_point& point, const inventory&) { return point.may_fail; }
 bool at_running_saga(const plan&, const fault_point& point, const inventory& domains) {
   return !point.run.empty() && !domains.built_in;
+}
+bool at_early_saga_event(const plan& base, const fault_point& point, const inventory& domains) {
+  return at_running_saga(base, point, domains) && point.is_event() && point.at < cluster_time_max &&
+         base.faults.empty();
 }
 bool is_cluster(const plan& base) { return base.where.nodes > 1 && !base.where.has_regions(); }
 bool on_one_node(const plan& base, const fault_point& point, const inventory&) {
@@ -172,6 +178,18 @@ void cancel_run(faulted_plan& target) {
   if (target.point.is_call()) delay_response(target, 2s);
   add(target, 0, command_fault{{"saga/" + target.point.run, "cancel", "{}", 1, true}});
   sometimes_continue_after(target, 2s);
+}
+
+/// A single node takes a saga from one command to the next at once. In a cluster, a cancellation can come between.
+void cancel_run_in_cluster(faulted_plan& target) {
+  auto& moved = target.what;
+  const auto at = time_of(target.point);
+  moved.where = {.nodes = 3, .shards = 1, .replicas = 3};
+  moved.journal_write = {10ms, 20ms};
+  std::erase_if(moved.clients, [&](const client_script& client) { return client.start > at; });
+  moved.time.chaos = at + 2s;
+  add(target, 0, command_fault{{"saga/" + target.point.run, "cancel", "{}", 1, true}},
+      target.random.one_of<duration>({0ms, 0ms, 15ms}));
 }
 
 void interleave_requests(faulted_plan& target) {
@@ -319,6 +337,7 @@ constexpr std::array all_recipes{
     recipe{"fail_call", 1, at_failing_call, fail_call},
     recipe{"withhold_response", 3, at_call, withhold_response},
     recipe{"cancel_run", 3, at_running_saga, cancel_run},
+    recipe{"cancel_run_in_cluster", 2, at_early_saga_event, cancel_run_in_cluster},
     recipe{"interleave_requests", 6, with_live_workload, interleave_requests},
     recipe{"vary_request", 10, at_generated_request, vary_request},
     recipe{"repeat_requests", 1, with_scripts, repeat_requests},

@@ -122,7 +122,7 @@ void draw_small_topology(plan& target, const inventory& domains, chooser& random
   auto& where = target.where;
   where = {};
   where.shards = random.one_of<std::uint16_t>({1, 1, 2, 4});
-  // A cluster shows no further bug of a user's domain, and large plans have clusters too.
+  // A cluster shows few further bugs of a user's domain, and large plans have clusters too.
   if (!domains.built_in || domains.generates_requests() || random.percent(50)) return;
   where.nodes = where.replicas = 3;
   where.shards = random.one_of<std::uint16_t>({1, 3});

@@ -100,7 +100,8 @@ class small_worlds_test(unittest.TestCase):
         done = self.explore_source(SAFE, "--fail-untested", "--allow-untested", "safe.open", runs=20, code=1)
         self.assertIn("Events never emitted:\n  safe.opened\n", done.stdout)
         self.assertIn("not tested: safe.opened, guard:", done.stderr)
-        self.explore_source(SAFE, "--fail-untested", "--allow-untested", "safe.*", "--allow-untested", f"guard:safe.lua:{SLEEP_LINE}", runs=20, code=0)
+        self.explore_source(SAFE, "--fail-untested", "--allow-untested", "safe.*", "--allow-untested", f"guard:safe.lua:{SLEEP_LINE}",
+                            runs=20, code=0)
 
     def test_a_compensation_that_needs_the_result_of_a_failing_call_is_no_finding(self):
         source = SAFE.replace('{"rings"}))', '{"rings"}), {compensate = function(ring) return http("alarm", "DELETE", {ring.json.id}) end})')
@@ -130,7 +131,8 @@ class small_worlds_test(unittest.TestCase):
 
     def test_only_the_applications_that_the_code_names_are_hosted(self):
         failing = 'invariant("never", {at_end = function() return false end})'
-        for source, apps in ((SAFE, "[]"), (SAFE.replace('"safe', '"order'), "[]"), (SAFE.replace('state_of("safe"', 'state_of("account"'), '["wallet"]')):
+        for source, apps in ((SAFE, "[]"), (SAFE.replace('"safe', '"order'), "[]"),
+                             (SAFE.replace('state_of("safe"', 'state_of("account"'), '["wallet"]')):
             [finding] = json.loads(self.explore_source(source + failing, "--json", runs=1, code=1).stdout)["findings"]
             scenario = self.folder / finding["file"]
             self.assertIn(f"\napps = {apps}\n", scenario.read_text())

@@ -83,7 +83,8 @@ class command_test(unittest.TestCase):
         self.program.chmod(0o755)
 
     def command(self, *options):
-        return [ROOT / "tools/evaluate_explorer", self.program, "--set", "older-runtime", "--results", "results", "--trials", "1", "--jobs", "2", *options]
+        return [ROOT / "tools/evaluate_explorer", self.program, "--set", "older-runtime", "--results", "results",
+                "--trials", "1", "--jobs", "2", *options]
 
     def evaluate(self, *options, status=0):
         done = subprocess.run(self.command(*options), cwd=self.directory, capture_output=True, text=True, timeout=60)

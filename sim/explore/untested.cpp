@@ -100,10 +100,11 @@ void add_untested(std::vector<untested_part>& parts, const sagas::definition& sa
     if (std::ranges::any_of(step.acts, [](const sagas::act& act) { return act.backward != nullptr; }))
       compensable.push_back(step.name);
   }
+  const auto reached = "reached " + prefix, compensated = "compensated " + prefix;
   for (const auto& step : steps)
-    if (!counts.contains("reached " + prefix + step)) parts.push_back({part_kind::step, prefix + step, {}});
+    if (!counts.contains(reached + step)) parts.push_back({part_kind::step, prefix + step, {}});
   for (const auto& step : compensable)
-    if (!counts.contains("compensated " + prefix + step)) parts.push_back({part_kind::compensation, prefix + step, {}});
+    if (!counts.contains(compensated + step)) parts.push_back({part_kind::compensation, prefix + step, {}});
 }
 
 }  // namespace

@@ -35,6 +35,13 @@ bool is_same_request(const service_effect& first, const service_effect& second) 
   return first.method == second.method && first.path == second.path && first.body == second.body;
 }
 
+std::string describe_repetition(const std::string& service, const service_effect& first, const service_effect& second) {
+  const auto request = second.method.empty() ? "a request" : second.method + " " + second.path;
+  return "saga/" + std::string(run_of(second)) + " repeated " + request + " to " + service +
+         " under a new key after an unknown outcome, and both took effect (" + first.call_id + ", " + second.call_id +
+         "); retry within one step, or set the Idempotency-Key";
+}
+
 class repeated_effect_checker final : public judge {
  public:
   static constexpr std::string_view invariant_name = "repeated_effect";
@@ -61,10 +68,7 @@ class repeated_effect_checker final : public judge {
       for (const auto& effect : effects) {
         const auto* const earlier = std::exchange(last_of_run[run_of(effect)], &effect);
         if (earlier == nullptr || !repeats(*earlier, effect)) continue;
-        const auto request = effect.method.empty() ? "a request" : effect.method + " " + effect.path;
-        const auto message = "saga/" + std::string(run_of(effect)) + " repeated " + request + " to " + service +
-                             " under a new key after an unknown outcome, and both took effect (" + earlier->call_id +
-                             ", " + effect.call_id + "); retry within one step, or set the Idempotency-Key";
+        const auto message = describe_repetition(service, *earlier, effect);
         if (strict_) report(found, effect.at, message);
         if (!strict_ && warning_.empty()) warning_ = message;
       }

@@ -169,7 +169,7 @@ std::string body_generator::candidate_text(const schema::field& field) {
 
 std::string body_generator::new_text(const schema::field& field) {
   const auto number = std::to_string(random_.one_of({1U, 1U, 1U, 2U, 2U, random_.number(3, 9)}));
-  const auto day = to_rfc3339(from_.now + std::chrono::days{random_.number(0, 3)}).substr(0, 10);
+  auto day = to_rfc3339(from_.now + std::chrono::days{random_.number(0, 3)}).substr(0, 10);
   const auto stem = stem_of(field.name);
   const bool is_date = stem.ends_with("date") || stem.ends_with("day");
   std::string plain = is_date ? day : from_.one_word && number == "1" ? common_word : field.name + "-" + number;

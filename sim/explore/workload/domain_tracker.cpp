@@ -112,8 +112,9 @@ void domain_tracker::add_of_entity(const observed_record& record, const runtime:
   }
   for (const auto& event : record.events)
     values_.add(json_of_message(contract.event_root(), event.payload), contract.event_root());
-  for (const auto& [run, step] : current_steps_)
-    if (!record.principal.empty()) note("during " + step + " " + contract.name() + events, record.committed_at);
+  if (record.principal.empty()) return;
+  const auto request = contract.name() + events + " during ";
+  for (const auto& [run, step] : current_steps_) note(request + step, record.committed_at);
 }
 
 void domain_tracker::add_of_saga(const observed_record& record) {

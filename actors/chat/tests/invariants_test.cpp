@@ -32,12 +32,21 @@ TEST_CASE("invariants: a repeated message ID and a post by a non-member are repo
   CHECK_FALSE(posted_once(encoded(post_by("ada", "m1"))));
   CHECK(posted_once(encoded(post_by("ada", "m1"))));
 
-  const auto only_members = invariant_named("chat_only_members_post").begin();
+  const auto only_members = make_members_invariant(false).begin();
   CHECK(only_members(encoded(post_by("ada", "m1"))));
   only_members(encoded(room::joined{"ada", room::room_role::member, ""}));
   CHECK_FALSE(only_members(encoded(post_by("ada", "m2"))));
   only_members(encoded(room::left{"ada", ""}));
   CHECK(only_members(encoded(post_by("ada", "m3"))));
+}
+
+TEST_CASE("invariants: with regions a former member may post, but a stranger may not") {
+  const auto encoded = [](const room::event& event) { return room::contract::encode(event); };
+  const auto only_members = make_members_invariant(true).begin();
+  CHECK(only_members(encoded(post_by("ada", "m1"))));
+  only_members(encoded(room::joined{"ada", room::room_role::member, ""}));
+  only_members(encoded(room::left{"ada", ""}));
+  CHECK_FALSE(only_members(encoded(post_by("ada", "m2"))));
 }
 
 TEST_CASE("invariants: a second notification of a mention is reported") {

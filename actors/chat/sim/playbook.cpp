@@ -1,3 +1,4 @@
+#include <bitvelocity/simulation/checker.hpp>
 #include <bitvelocity/simulation/playbook.hpp>
 
 #include "actors/chat/sim/invariants.hpp"

@@ -110,6 +110,15 @@ struct control_view {
 /// and body, body}.
 bytes seal_control_batch(log_index index, event_offset first_offset, term_number term, const control_view& content);
 
+/// What a range record keeps of the expired batches that it replaces (compaction/ranges.hpp). Its header has their
+/// common term, their offsets, and the index and stamp of the last one.
+struct range_summary {
+  log_index first;
+  timestamp first_written_at;
+  std::uint64_t fingerprint = 0;  ///< of the last batch
+  std::uint64_t digest = 0;       ///< of the whole log up to the last batch
+};
+
 /// Reads a batch's bytes, which must outlive it. Every record's checksum is verified when it is reached.
 class batch_reader {
  public:
@@ -124,6 +133,18 @@ class batch_reader {
   [[nodiscard]] std::uint32_t event_count() const { return events_; }
   [[nodiscard]] event_offset next_offset() const { return event_offset{first_offset_.value + events_}; }
   [[nodiscard]] bool is_control() const { return control_; }
+  /// A range record has one dropped record per type, ordered by the type's last event. Their `event_count` is the
+  /// distance between those events, and next() returns no placeholders for them.
+  [[nodiscard]] bool is_range() const { return range_.first != index_; }
+  /// For a single batch, `first` and `first_written_at` are its own.
+  [[nodiscard]] const range_summary& range() const { return range_; }
+  [[nodiscard]] log_index first_index() const { return range_.first; }
+  [[nodiscard]] bool covers(log_index index) const { return range_.first <= index && index <= index_; }
+  /// Whether it continues a log that ends at `last`, whose next event gets `offset`.
+  [[nodiscard]] bool follows(log_index last, event_offset offset) const {
+    if (!covers(last.next())) return false;
+    return last.next() == range_.first ? offset == first_offset_ : first_offset_ <= offset && offset <= next_offset();
+  }
   /// Only such a batch can hold states, or lack records that were dropped.
   [[nodiscard]] bool knows_retention() const { return knows_retention_; }
 
@@ -144,6 +165,7 @@ class batch_reader {
   log_index index_;
   event_offset first_offset_;
   timestamp written_at_;
+  range_summary range_;
   std::uint32_t records_ = 0, events_ = 0, read_ = 0;
   bool control_ = false, knows_retention_ = false, verifies_ = true;
 };

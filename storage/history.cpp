@@ -73,9 +73,9 @@ class backward_reader {
   }
 
   result<log_entry> take(log_index at) {
-    if (holds(at)) return log_entry{at, std::move(page_[at.value - page_.front().index.value].data)};
+    if (holds(at)) return log_entry{at, std::move(std::ranges::lower_bound(page_, at, {}, &log_entry::index)->data)};
     BV_ASSIGN(auto alone, log_.read(shard_, at, 1));
-    if (alone.empty() || alone.front().index != at) return missing_batch(shard_, at);
+    if (alone.empty()) return missing_batch(shard_, at);
     return std::move(alone.front());
   }
 

@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <string_view>
 #include <utility>
@@ -42,8 +43,8 @@ struct log_bounds {
 };
 
 struct log_entry {
-  log_index index;
-  bytes data;  ///< one batch, see batch.hpp
+  log_index index;  ///< of a range record, the last one that it covers
+  bytes data;       ///< one batch or range record, see batch.hpp
 };
 
 /// Whether a read failed because what was written is not there any more as it was. A sector that the disk
@@ -57,6 +58,8 @@ struct log_survey {
   log_index next;  ///< where the next look begins
   bool at_end = false;
   std::vector<log_index> corrupt;  ///< batches that can't be read, or are not what was written; ascending
+  /// Where one of them begins a corrupt block or range record: the last index of that.
+  std::map<log_index, log_index> corrupt_through = {};
 };
 
 /// Raft's durable slots for one shard. A `vote` of 0 means "none".
@@ -78,8 +81,8 @@ class journal {
   /// Must be called for a shard before its first append. The listener must outlive close().
   virtual void listen(shard_id shard, journal_listener& listener) = 0;
 
-  /// Queues a batch; `data` must be sealed for `index` = the last appended + 1. Never blocks. The outcome
-  /// comes through the listener, in order.
+  /// Queues a batch; `data` must be sealed for `index` = the last appended + 1, or be a range record that covers
+  /// that and ends at `index`. Never blocks. The outcome comes through the listener, in order.
   virtual void append(shard_id shard, log_index index, shared_bytes data) = 0;
   void append(shard_id shard, log_index index, bytes data) {
     append(shard, index, std::make_shared<const bytes>(std::move(data)));
@@ -90,6 +93,7 @@ class journal {
   virtual void expect(int) {}
 
   /// Removes `from` and everything after it, durably. Nothing may be in flight for the shard.
+  /// Error `events_dropped` if that would split a range record.
   virtual result<void> truncate_suffix(shard_id shard, log_index from) = 0;
 
   /// Forgets everything up to and including `through` (retention), in whole segments: may keep more.
@@ -97,6 +101,7 @@ class journal {
 
   /// Batches from `from` on, at least one if there is one, until `size_bytes_max` is reached. Durable ones
   /// only. Error `offset_dropped` (kind not_found) if `from` is before the first kept; it names the first.
+  /// A range record may begin before `from`, or before the end of the previous entry.
   virtual result<std::vector<log_entry>> read(shard_id shard, log_index from, std::size_t size_bytes_max) = 0;
 
   /// The batch that holds the event at `offset`, or the first after it.
@@ -111,12 +116,17 @@ class journal {
   virtual bool quiet(shard_id shard) const = 0;
   /// Puts batches into their places, in which there is something else or nothing sound, and ends the log at `last`;
   /// what lies behind is removed. Durable when it returns, all or nothing. Nothing may be in flight for the shard.
+  /// The batches are consecutive. Only a range record among them can make the log longer.
   virtual result<void> repair(shard_id shard, std::vector<log_entry> batches, log_index last) = 0;
 
   /// Puts batches into their places that say the same with less, as drop_records() makes
   /// them. Only of what is committed, for that is never truncated. Appends may be in flight.
   /// Durable when it returns, all or nothing; what was appended before is durable then too.
   virtual result<void> replace(shard_id shard, std::vector<log_entry> batches) = 0;
+  /// Switches to data format 2, once every node that may receive this log can read it. From then on the log is
+  /// compressed in the background, and replace() merges expired batches into range records. Batches that were reduced
+  /// earlier are merged too, up to the committed index `through`. Call it after each open. Never blocks.
+  virtual void allow_compaction(shard_id /*shard*/, log_index /*through*/) {}
   /// Gives the space back that batches took which were replaced. Takes a while.
   virtual result<void> reclaim(shard_id shard) = 0;
   /// Rewrites the files, if there are any, so that none has the bytes of a replaced batch. Reads and writes the whole log.

@@ -33,6 +33,13 @@ inline tl::unexpected<error> dropped(shard_id shard, const log_bounds& bounds) {
                  "shard " + std::to_string(shard.value));
 }
 
+inline tl::unexpected<error> splits_range(shard_id shard, log_index from) {
+  return failure(error_kind::conflict, "events_dropped",
+                 "the log cannot end before batch " + std::to_string(from.value) +
+                     ", because retention has merged it with earlier batches",
+                 "shard " + std::to_string(shard.value));
+}
+
 /// Adds the place to what a batch_reader said.
 inline tl::unexpected<error> corrupt_at(shard_id shard, log_index index, error why) {
   why.context = "shard " + std::to_string(shard.value) + ", batch " + std::to_string(index.value) +
@@ -63,7 +70,7 @@ result<log_index> find_offset(shard_id shard, const log_bounds& bounds, event_of
     if (batch.first_offset().value + batch.event_count() > offset.value)
       high = middle;
     else
-      low = middle.next();
+      low = batch.index().next();
   }
   return low;
 }

@@ -1,5 +1,6 @@
 #include "base/assert.hpp"
 #include "storage/batch.hpp"
+#include "storage/compaction/ranges.hpp"
 #include "storage/log_rules.hpp"
 #include "storage/memory_state.hpp"
 
@@ -23,7 +24,7 @@ class memory_journal final : public journal {
       if (!alive()) return;
       BV_ASSERT(state_->listeners.at(shard.value), "a shard appends before it listens");
       auto& appended = state_->appended[shard.value];
-      BV_ASSERT(state_->failed || index == appended.next(), "a batch does not follow the last appended one");
+      BV_ASSERT(state_->failed || can_append(appended, index, *data), "a batch does not follow the last appended one");
       appended = index;
       state_->queue.push_back({shard, index, *data});
       if (state_->when == completion::by_hand && !state_->failed) return;
@@ -41,11 +42,14 @@ class memory_journal final : public journal {
     if (from > log.bounds.last) return {};
     if (from < log.bounds.first || (from == log.bounds.first && from != log_index{1}))
       return dropped(shard, log.bounds);
-    log.batches.resize(from.value - log.bounds.first.value);
+    const auto removed = log.find(from);
+    if (from.value > (removed == log.batches.begin() ? log.bounds.first : std::prev(removed)->index.next()).value)
+      return splits_range(shard, from);
+    log.batches.erase(removed, log.batches.end());
     if (log.batches.empty()) {
       log.bounds = {};
     } else {
-      BV_ASSIGN(const auto last, batch_reader::open(log.batches.back()));
+      BV_ASSIGN(const auto last, batch_reader::open(log.batches.back().data));
       extend(log.bounds, last);
     }
     state_->appended[shard.value] = log.bounds.last;
@@ -57,11 +61,9 @@ class memory_journal final : public journal {
     BV_TRY(writable());
     auto& log = state_->logs.at(shard.value);
     const auto limit = droppable_through(log.bounds, through);
-    while (log.bounds.first <= limit) {
-      log.batches.pop_front();
-      log.bounds.first = log.bounds.first.next();
-    }
-    BV_ASSIGN(const auto first, batch_reader::open(log.batches.front()));
+    log.batches.erase(log.batches.begin(), log.find(limit.next()));
+    log.bounds.first = std::max(log.bounds.first, limit.next());
+    BV_ASSIGN(const auto first, batch_reader::open(log.batches.front().data));
     log.bounds.first_offset = first.first_offset();
     return {};
   }
@@ -77,13 +79,16 @@ class memory_journal final : public journal {
   result<log_survey> survey(shard_id shard, log_index from, std::size_t size_bytes_max) override {
     const std::lock_guard lock(state_->mutex);
     if (!alive()) return store_closed();
-    const auto& log = state_->logs.at(shard.value);
+    auto& log = state_->logs.at(shard.value);
     log_survey seen{std::max(from, log.bounds.first), false, {}};
     std::size_t size_bytes = 0;
-    for (; seen.next <= log.bounds.last && size_bytes < size_bytes_max; seen.next = seen.next.next()) {
-      const auto& data = log.batches[seen.next.value - log.bounds.first.value];
-      if (!sound(data, seen.next)) seen.corrupt.push_back(seen.next);
-      size_bytes += data.size();
+    for (auto entry = log.find(seen.next); entry != log.batches.end() && size_bytes < size_bytes_max; ++entry) {
+      if (!sound(*entry)) {
+        seen.corrupt.push_back(seen.next);
+        if (entry->index > seen.next) seen.corrupt_through[seen.next] = entry->index;
+      }
+      size_bytes += entry->data.size();
+      seen.next = entry->index.next();
     }
     seen.at_end = seen.next > log.bounds.last;
     return seen;
@@ -99,11 +104,16 @@ class memory_journal final : public journal {
     BV_TRY(writable());
     auto& log = state_->logs.at(shard.value);
     BV_ASSERT(state_->appended[shard.value] == log.bounds.last, "a log is repaired with appends in flight");
-    BV_ASSERT(last >= log.bounds.first && last <= log.bounds.last, "a log is repaired beyond its ends");
-    log.batches.resize(last.value - log.bounds.first.value + 1);
-    for (auto& one : batches) log.batches[one.index.value - log.bounds.first.value] = std::move(one.data);
+    BV_ASSERT(
+        last >= log.bounds.first && (last <= log.bounds.last || (!batches.empty() && batches.back().index == last)),
+        "a log is repaired beyond its ends");
+    if (!batches.empty()) {
+      const auto first = batch_reader::open(batches.front().data).map(&batch_reader::first_index).value_or(last);
+      splice(log, first, batches.back().index, batches);
+    }
+    log.batches.erase(log.find(last.next()), log.batches.end());
     log.bounds.last = state_->appended[shard.value] = last;
-    const auto front = batch_reader::open(log.batches.front()), back = batch_reader::open(log.batches.back());
+    const auto front = batch_reader::open(log.batches.front().data), back = batch_reader::open(log.batches.back().data);
     if (front) log.bounds.first_offset = front->first_offset();
     if (back) extend(log.bounds, *back);
     return {};
@@ -115,9 +125,17 @@ class memory_journal final : public journal {
     auto& log = state_->logs.at(shard.value);
     for (auto& one : batches) {
       BV_ASSERT(one.index <= log.bounds.last, "a batch is replaced that is not there");
-      if (one.index >= log.bounds.first) log.batches[one.index.value - log.bounds.first.value] = std::move(one.data);
+      if (one.index >= log.bounds.first) splice(log, one.index, one.index, {&one, 1});
+      if (merge_through_.contains(shard)) merge_through_[shard] = std::max(merge_through_[shard], one.index);
     }
+    merge(shard);
     return {};
+  }
+
+  void allow_compaction(shard_id shard, log_index through) override {
+    const std::lock_guard lock(state_->mutex);
+    merge_through_[shard] = std::max(merge_through_[shard], through);
+    if (writable()) merge(shard);
   }
 
   result<void> reclaim(shard_id) override { return {}; }
@@ -125,9 +143,9 @@ class memory_journal final : public journal {
   result<log_index> find(shard_id shard, event_offset offset) override {
     const std::lock_guard lock(state_->mutex);
     if (!alive()) return store_closed();
-    const auto& log = state_->logs.at(shard.value);
+    auto& log = state_->logs.at(shard.value);
     return find_offset(shard, log.bounds, offset, [&](log_index at) -> result<batch_reader> {
-      auto batch = batch_reader::open(log.batches[at.value - log.bounds.first.value]);
+      auto batch = batch_reader::open(log.find(at)->data);
       if (!batch) return corrupt_at(shard, at, std::move(batch).error());
       return batch;
     });
@@ -186,27 +204,53 @@ class memory_journal final : public journal {
   }
 
  private:
-  static bool sound(const bytes& data, log_index index) {
-    return verify_batch(data) && batch_reader::open(data)->index() == index;
+  static bool sound(const log_entry& entry) {
+    return verify_batch(entry.data) && batch_reader::open(entry.data)->index() == entry.index;
+  }
+
+  /// `fresh` covers `first` to `last`. Corrupt entries that end there are removed.
+  static void splice(memory_log& log, log_index first, log_index last, std::span<const log_entry> fresh) {
+    const auto begin = log.find(first);
+    auto end = log.find(last);
+    if (end != log.batches.end() && (end->index == last || sound(*end))) ++end;
+    std::vector<log_entry> stored;
+    std::copy_if(begin, end, std::back_inserter(stored), sound);
+    auto spliced = splice_entries(std::move(stored), fresh);
+    if (std::ssize(spliced) == end - begin)
+      std::ranges::move(spliced, begin);
+    else
+      log.batches.insert(log.batches.erase(begin, end), spliced.begin(), spliced.end());
+  }
+
+  /// Merges the intact beginning of the log. After a corrupt batch, the digest is unknown.
+  void merge(shard_id shard) {
+    auto& log = state_->logs.at(shard.value);
+    const auto through = merge_through_.find(shard);
+    if (through == merge_through_.end() || log.bounds.first != log_index{1}) return;
+    const auto end = std::find_if_not(log.batches.begin(), log.find(through->second.next()), sound);
+    const auto merged = merge_expired({log.batches.begin(), end}, 0, through->second);
+    if (std::ssize(merged) < end - log.batches.begin())
+      log.batches.insert(log.batches.erase(log.batches.begin(), end), merged.begin(), merged.end());
   }
 
   result<std::vector<log_entry>> read(shard_id shard, log_index from, std::size_t size_bytes_max,
                                       journal_listener*& listener, log_index& corrupt) {
     const std::lock_guard lock(state_->mutex);
     if (!alive()) return store_closed();
-    const auto& log = state_->logs.at(shard.value);
+    auto& log = state_->logs.at(shard.value);
     if (from < log.bounds.first) return dropped(shard, log.bounds);
     std::vector<log_entry> page;
     std::size_t size_bytes = 0;
-    for (auto at = from; at <= log.bounds.last && (page.empty() || size_bytes < size_bytes_max); at = at.next()) {
-      const auto& data = log.batches[at.value - log.bounds.first.value];
-      if (auto sound = verify_batch(data); !sound) {
+    for (auto entry = log.find(from); entry != log.batches.end() && (page.empty() || size_bytes < size_bytes_max);
+         ++entry) {
+      const auto at = page.empty() ? from : page.back().index.next();
+      if (auto sound = verify_batch(entry->data); !sound) {
         listener = state_->listeners.at(shard.value);
         corrupt = at;
         return corrupt_at(shard, at, std::move(sound).error());
       }
-      size_bytes += data.size();
-      page.push_back({at, data});
+      size_bytes += entry->data.size();
+      page.push_back(*entry);
     }
     return page;
   }
@@ -221,6 +265,7 @@ class memory_journal final : public journal {
 
   std::shared_ptr<memory_state> state_;
   const std::uint64_t generation_;
+  std::map<shard_id, log_index> merge_through_;  ///< of the shards that may be compacted
 };
 
 }  // namespace

@@ -19,7 +19,7 @@ void add_to_log(memory_log& log, memory_append append) {
   const auto batch = batch_reader::open(append.data);
   BV_ASSERT(batch && batch->index() == append.index, "a batch was not sealed for its index");
   extend(log.bounds, *batch);
-  log.batches.push_back(std::move(append.data));
+  log.batches.push_back({append.index, std::move(append.data)});
 }
 
 }  // namespace
@@ -129,7 +129,7 @@ bool memory_disk::tamper(shard_id shard, log_index index, const std::function<vo
   const std::lock_guard lock(state_->mutex);
   auto& log = state_->logs.at(shard.value);
   if (index < log.bounds.first || index > log.bounds.last) return false;
-  change(log.batches[index.value - log.bounds.first.value]);
+  change(log.find(index)->data);
   return true;
 }
 

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <deque>
 #include <functional>
@@ -19,9 +20,14 @@ namespace bv::storage {
 
 /// One shard's log as it is "on disk".
 struct memory_log {
-  std::deque<bytes> batches;  ///< the first is that of `bounds.first`
+  std::deque<log_entry> batches;  ///< the first is that of `bounds.first`
   log_bounds bounds;
   hard_state hard;
+
+  /// The first entry that ends at or after `index`.
+  std::deque<log_entry>::iterator find(log_index index) {
+    return std::ranges::lower_bound(batches, index, {}, &log_entry::index);
+  }
 };
 
 /// What is derived from one shard's log.

@@ -5,6 +5,7 @@
 #include <memory>
 #include <string>
 
+#include "storage/data_format.hpp"
 #include "storage/derived_store.hpp"
 #include "storage/directory/opening_rules.hpp"
 #include "storage/disk.hpp"
@@ -61,6 +62,8 @@ struct store_options {
   bool only_reads = false;
   /// If set, the log's files are checked every second. Called once, on that thread, if a loss has stopped the journal.
   std::function<void(const error&)> on_files_lost = {};
+  /// With 1, journal::allow_compaction() has no effect, so that earlier releases can still open the directory.
+  unsigned format_max = data_format;
 };
 
 /// Everything that a node keeps on disk.

@@ -23,6 +23,7 @@ enum class feature : std::uint8_t {
   causal_order,     ///< batches are stamped with a hybrid logical clock, and nodes close times
   deletion,         ///< an event can delete its entity, whose earlier records are then dropped
   replica_changes,  ///< the membership has the event `replicasChanged`
+  log_ranges,       ///< data format 2: the log has range records, and is stored in compressed blocks
 };
 
 /// The level from which on it is understood. Levels ascend and are never taken back.

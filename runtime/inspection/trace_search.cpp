@@ -97,13 +97,15 @@ class trace_search {
     BV_ASSIGN(const auto entries, journal_.read(front.shard, storage::log_index{from}, step_size_bytes));
     for (const auto& entry : entries) spent_bytes_ += entry.data.size() + batch_toll_bytes;
     // If there is nothing, it was not committed, and has been taken back.
-    const auto behind = entries.empty() ? front.end : from + entries.size();
+    const auto behind = entries.empty() ? front.end : entries.back().index.value + 1;
     front.stride = std::max<std::uint64_t>(1, entries.size() - entries.size() / 4);
     if (front.backwards && behind < front.end) return {};
     for (const auto& entry : entries)
       if (entry.index.value < front.end) BV_TRY(look_at(front, entry.data));
+    const auto earliest =
+        entries.empty() ? from : storage::batch_reader::open(entries.front().data)->first_index().value;
     if (front.backwards)
-      front.end = from;
+      front.end = std::max(earliest, front.first);
     else
       front.first = behind;
     front.moved = true;

@@ -45,11 +45,12 @@ class log_checker {
         return {};
       }
       std::erase_if(*page, [last](const storage::log_entry& entry) { return entry.index > last; });
-      std::erase_if(peers, [&](const checked_peer& peer) { return !compare_page(peer, shard, *page); });
+      std::erase_if(peers, [&](const checked_peer& peer) { return !compare_page(peer, shard, next, *page); });
       std::uint64_t size_bytes = 0;
       for (const auto& entry : *page) size_bytes += entry.data.size();
       BV_TRY(pace_.take(size_bytes));
-      report_.batches += page->size();
+      if (page->empty()) break;  // a range record ends after `last`
+      report_.batches += page->back().index.value - next.value + 1;
       report_.size_bytes += size_bytes;
       if (options_.on_progress) options_.on_progress(report_.batches, total_batches_);
       next = page->back().index.next();
@@ -58,25 +59,29 @@ class log_checker {
   }
 
   /// False after a finding that ends the comparison with this replica.
-  bool compare_page(const checked_peer& peer, storage::shard_id shard, std::span<const storage::log_entry> page) {
+  bool compare_page(const checked_peer& peer, storage::shard_id shard, storage::log_index next,
+                    std::span<const storage::log_entry> page) {
     const auto stop_with = [&](kind what) {
       const auto batch = storage::batch_reader::open(page.front().data);
-      add({what, peer.name, shard, page.front().index, batch ? batch->first_offset() : storage::event_offset{}});
+      add({what, peer.name, shard, next, batch ? batch->first_offset() : storage::event_offset{}});
       return false;
     };
     while (!page.empty()) {
-      const auto response = peer.fetch(shard, page.front().index, page.back().index);
+      const auto response = peer.fetch(shard, next, page.back().index);
       if (!response) {
         unreachable_.insert(peer.name);
         return stop_with(kind::unreachable);
       }
       if (response->quarantined) add({kind::quarantined, peer.name, shard});
-      if (response->entries.empty())
-        return stop_with(response->committed < page.front().index.value ? kind::behind : kind::damaged);
-      for (auto theirs = response->entries.begin(); theirs != response->entries.end() && !page.empty(); ++theirs) {
+      if (response->entries.empty()) return stop_with(response->committed < next.value ? kind::behind : kind::damaged);
+      for (auto theirs = response->entries.begin(); theirs != response->entries.end() && !page.empty();) {
         const auto same = storage::is_same_batch(page.front().data, *theirs);
         if (!same || !*same) return stop_with(same ? kind::differs : kind::damaged);
-        page = page.subspan(1);
+        // Either may be a range record that covers several entries of the other.
+        const auto own_end = page.front().index, their_end = storage::batch_reader::open(*theirs)->index();
+        next = std::min(own_end, their_end).next();
+        if (own_end < next) page = page.subspan(1);
+        if (their_end < next) ++theirs;
       }
     }
     return true;

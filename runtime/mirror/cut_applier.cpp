@@ -31,8 +31,9 @@ result<void> cut_applier::read_page(storage::shard_id shard, storage::log_index 
     if (entry.index > through) break;
     auto data = std::make_shared<const bytes>(std::move(entry.data));
     BV_ASSIGN(const auto batch, storage::batch_reader::open(*data));
-    state.page.push_back({std::move(data), batch.term(), batch.written_at()});
+    state.page.push_back({entry.index, std::move(data), batch.term(), batch.written_at()});
   }
+  if (state.page.empty()) return storage::splits_range(shard, through.next());
   return {};
 }
 
@@ -55,7 +56,7 @@ result<void> cut_applier::apply_next(storage::shard_id shard) {
   auto& state = shards_[shard.value];
   auto batch = std::move(state.page.front());
   state.page.pop_front();
-  state.applied = state.applied.next();
+  state.applied = batch.index;
   state.term = batch.term;
   around_.on_term(batch.term);
   return take_in_batch(*around_.store.derived, around_.committed, {shard, state.applied, std::move(batch.data)},

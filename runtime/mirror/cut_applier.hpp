@@ -48,6 +48,7 @@ class cut_applier {
   static constexpr std::size_t due_snapshots_max = 16'384;
 
   struct read_batch {
+    storage::log_index index;
     shared_bytes data;
     storage::term_number term;
     timestamp stamp;

@@ -43,7 +43,7 @@ result<storage::log_index> replacing_states_end(storage::batch_reader batch) {
   for (std::vector<storage::event_view> events; batch.knows_retention();) {
     BV_ASSIGN(const bool more, batch.next(record, events));
     if (!more) break;
-    if (record.dropped) end = std::max(end, record.previous);
+    if (record.dropped) end = std::max({end, record.previous, batch.index()});
   }
   return end;
 }
@@ -51,9 +51,8 @@ result<storage::log_index> replacing_states_end(storage::batch_reader batch) {
 }  // namespace
 
 struct log_mirror::checked_page {
-  storage::log_index first;
-  storage::event_offset first_offset, next_offset;
-  storage::term_number first_term;
+  std::vector<storage::log_index> indexes;
+  storage::event_offset next_offset;
   log_position last;
   std::optional<dropped_range> dropped;
   std::uint64_t reduced = 0;
@@ -118,23 +117,21 @@ mirror_cut log_mirror::applied_with_cursors() const {
 
 result<log_mirror::checked_page> log_mirror::check_page(const std::vector<shared_bytes>& batches) {
   checked_page page;
+  page.indexes.reserve(batches.size());
   for (const auto& data : batches) {
     BV_TRY(storage::verify_batch(*data));
     BV_ASSIGN(const auto batch, storage::batch_reader::open(*data));
-    if (&data == &batches.front()) {
-      page.first = batch.index();
-      page.first_offset = batch.first_offset();
-      page.first_term = batch.term();
-    } else if (batch.index() != page.last.index.next() || batch.first_offset() != page.next_offset ||
-               batch.term() < page.last.term) {
+    if (!page.indexes.empty() && (!batch.follows(page.last.index, page.next_offset) || batch.term() < page.last.term)) {
       return mirror_out_of_order("batch " + std::to_string(batch.index().value) + " does not follow the one before it");
     }
+    const auto first = std::max(batch.first_index(), page.last.index.next());
+    page.indexes.push_back(batch.index());
     page.last = {batch.index(), batch.term(), batch.written_at()};
     page.next_offset = batch.next_offset();
     BV_ASSIGN(const auto states, replacing_states_end(batch));
     if (states.value == 0) continue;
     ++page.reduced;
-    const auto before = page.dropped.value_or(dropped_range{batch.index(), states});
+    const auto before = page.dropped.value_or(dropped_range{first, states});
     page.dropped = {before.first, std::max(before.states, states)};
   }
   return page;
@@ -147,21 +144,20 @@ result<void> log_mirror::stage(storage::shard_id shard, std::vector<shared_bytes
   const std::lock_guard lock(mutex_);
   if (rejection_) return failure(*rejection_);
   auto& state = shards_[shard.value];
-  if (page.first != state.staged.index.next() || page.first_offset != state.next_offset ||
-      page.first_term < state.staged.term)
-    return mirror_out_of_order("batch " + std::to_string(page.first.value) + " of shard " +
+  BV_ASSIGN(const auto first, storage::batch_reader::open(*batches.front()));
+  if (!first.follows(state.staged.index, state.next_offset) || first.term() < state.staged.term)
+    return mirror_out_of_order("batch " + std::to_string(first.first_index().value) + " of shard " +
                                std::to_string(shard.value) + " does not continue the log, which ends at batch " +
                                std::to_string(state.staged.index.value));
-  state.staged = page.last;
+  const auto first_new = std::exchange(state.staged, page.last).index.next();
   state.next_offset = page.next_offset;
   if (page.dropped) {
-    const auto before = state.dropped.value_or(*page.dropped);
+    const auto before = state.dropped.value_or(dropped_range{std::max(page.dropped->first, first_new), {}});
     state.dropped = {before.first, std::max(before.states, page.dropped->states)};
     reduced_batches_ += page.reduced;
   }
   if (durable) state.waiting.emplace_back(page.last.index, std::move(durable));
-  auto index = page.first;
-  for (auto& data : batches) journal_.append(shard, std::exchange(index, index.next()), std::move(data));
+  for (std::size_t i = 0; i < batches.size(); ++i) journal_.append(shard, page.indexes[i], std::move(batches[i]));
   return {};
 }
 

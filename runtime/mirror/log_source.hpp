@@ -29,11 +29,12 @@ class log_source {
   virtual void close_cut(bool with_cursors, std::function<void(result<mirror_cut>)> done) = 0;
 
   /// Committed batches from `from` to at most `through`, until `size_bytes_max` is reached; at least one if there is one.
+  /// The last one may be a range record that ends after `through`.
   /// Recent ones come from memory, and others block on the disk. Errors: those of the journal.
   virtual result<std::vector<shared_bytes>> read(storage::shard_id shard, storage::log_index from,
                                                  storage::log_index through, std::size_t size_bytes_max) = 0;
 
-  /// The position of a committed batch, to compare with a reader's. Blocks on the disk.
+  /// The position of a committed batch, or of the end of its range record, to compare with a reader's. Blocks on the disk.
   /// Errors: `not_committed` (unavailable) if this node does not have it yet; those of the journal.
   virtual result<log_position> position_at(storage::shard_id shard, storage::log_index index) = 0;
 };

@@ -33,7 +33,7 @@ result<log_position> read_position(storage::journal& journal, storage::shard_id 
   BV_ASSIGN(const auto page, journal.read(shard, index, 1));
   if (page.empty()) return storage::missing_batch(shard, index);
   BV_ASSIGN(const auto batch, storage::batch_reader::open(page.front().data));
-  return log_position{index, batch.term(), batch.written_at()};
+  return log_position{batch.index(), batch.term(), batch.written_at()};
 }
 
 bool contains(const log_cut& outer, const log_cut& inner) {

@@ -12,14 +12,14 @@ result<std::vector<shared_bytes>> node_source::read(storage::shard_id shard, sto
   std::vector<shared_bytes> batches;
   std::size_t size_bytes = 0;
   const auto wants_more = [&] { return from <= through && (batches.empty() || size_bytes < size_bytes_max); };
-  const auto add = [&](shared_bytes batch) {
+  const auto add = [&](storage::log_index index, shared_bytes batch) {
     size_bytes += batch->size();
     batches.push_back(std::move(batch));
-    from = from.next();
+    from = index.next();
   };
   while (wants_more()) {
     if (auto recent = memory_.find(shard, from)) {
-      add(std::move(recent));
+      add(from, std::move(recent));
       continue;
     }
     // Memory also lacks recent batches that have no events.
@@ -27,7 +27,7 @@ result<std::vector<shared_bytes>> node_source::read(storage::shard_id shard, sto
     BV_ASSIGN(auto page, journal_.read(shard, from, is_single_gap ? 1 : size_bytes_max - size_bytes));
     if (page.empty()) return storage::missing_batch(shard, from);
     for (auto& entry : page)
-      if (wants_more()) add(std::make_shared<const bytes>(std::move(entry.data)));
+      if (wants_more()) add(entry.index, std::make_shared<const bytes>(std::move(entry.data)));
   }
   return batches;
 }

@@ -98,7 +98,7 @@ result<void> committed_log::append_batch(borrowed_page& page, storage::batch_rea
     if (held && record.dropped) *held = event_kinds::all();
     if (held && !record.dropped)
       for (const auto& event : events) held->add(event_kinds::tag_of(type_of(record.entity)), event.ordinal);
-    const storage::event_offset behind{offset.value + events.size()};
+    const storage::event_offset behind{offset.value + record.event_count};
     const bool is_new = behind.value > page.through.value + 1;
     // Nobody misses the events of a deleted entity: its deleting event follows.
     const bool expired = record.dropped && record.entity != storage::erased_records;

@@ -7,6 +7,7 @@
 #include "base/mutation.hpp"
 #include "runtime/entities/entity.hpp"
 #include "runtime/node/router.hpp"
+#include "runtime/stored_data/allow_compaction.hpp"
 
 namespace bv::runtime {
 
@@ -43,6 +44,8 @@ void membership_keeper::read_log() {
 
 void membership_keeper::tick() {
   around_.links.tick();
+  if (around_.links.features().speaks(feature::log_ranges) && !std::exchange(compacts_, true))
+    allow_compaction(around_.store, around_.log.shard_count());
   if (!around_.log.led_here(shard_)) return silent_for_.clear();
   if (around_.kept.now()->version == 0) return found();
   look_around();

@@ -57,6 +57,7 @@ class membership_keeper final : public mailed_actor {
   std::map<std::uint64_t, std::uint32_t> silent_for_;     ///< ticks, by node
   std::map<std::uint64_t, std::uint32_t> elsewhere_for_;  ///< ticks, by node
   bool asking_ = false;
+  bool compacts_ = false;  ///< the journal has been allowed to
   std::optional<log_waker> waker_;
 };
 

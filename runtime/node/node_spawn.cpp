@@ -20,6 +20,7 @@
 #include "runtime/replicas/cursor_announcer.hpp"
 #include "runtime/replicas/facts_watch.hpp"
 #include "runtime/replication/log_start.hpp"
+#include "runtime/stored_data/allow_compaction.hpp"
 #include "runtime/time/clock_supervisor.hpp"
 
 namespace bv::runtime {
@@ -251,6 +252,7 @@ result<void> node::parts::spawn_followers() {
     followers.push_back(system.spawn<subscription_runner>(handler, options.bounds, deployed, ways,
                                                           *subscriptions.back(), cursors, host));
   }
+  if (!links) allow_compaction(store, options.shards);
   const auto erasable = erasable_types(options.aggregates, options.projections, options.notes);
   if (!options.retention.rules.empty() || !erasable.empty()) {
     recoverers.push_back(system.spawn<recovery_actor>(store, log, options.bounds));  // no shard's: it is busy for long

@@ -26,6 +26,7 @@ result<stamped_prefix> prefix_until(storage::journal& journal, storage::shard_id
     BV_ASSIGN(const auto batch, storage::batch_reader::open(page.front().data));
     if (batch.is_control()) continue;
     if (batch.written_at() <= time) return stamped_prefix{last, batch.written_at(), index};
+    index = batch.first_index();
     last.value = index.value - 1;
   }
   return stamped_prefix{last, {}};

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "runtime/replicas/request_forwarder.hpp"
+#include "storage/batch.hpp"
 
 namespace bv::runtime::remote_log {
 namespace {
@@ -165,7 +166,9 @@ result<void> source::verify(stream& current) {
       return failure(differs_at(shard, theirs.index, "does not exist at the source"));
     }
     BV_ASSIGN(const auto ours, log_.position_at(shard, theirs.index));
-    if (ours != theirs) return failure(differs_at(shard, theirs.index, "has another term or stamp at the source"));
+    const bool is_within_range = ours.index > theirs.index && ours.term == theirs.term && ours.stamp >= theirs.stamp;
+    if (ours != theirs && !is_within_range)
+      return failure(differs_at(shard, theirs.index, "has another term or stamp at the source"));
     unverified.reset();
   }
   return {};
@@ -181,7 +184,8 @@ result<void> source::add_pages(stream& current, frames::update& update) {
       if (batches.empty()) return failure(stream_unknown());
       page.batches.reserve(page.batches.size() + batches.size());
       for (const auto& batch : batches) current.sent_bytes += page.batches.emplace_back(*batch).size();
-      progress.sent.value += batches.size();
+      BV_ASSIGN(const auto newest, storage::batch_reader::open(*batches.back()));
+      progress.sent = newest.index();
     }
     if (!page.batches.empty()) update.pages.push_back(std::move(page));
   }

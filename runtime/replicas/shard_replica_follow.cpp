@@ -48,7 +48,7 @@ void shard_replica::read_on() {
 }
 
 result<void> shard_replica::take(log_index index, shared_bytes batch) {
-  if (index != taken_in_.next()) return {};
+  if (index <= taken_in_) return {};
   BV_TRY(served_->take_in(index, std::move(batch), snapshots_of(index)));
   taken_in_ = index;
   return {};

@@ -37,12 +37,15 @@ void log_feed::go_on(log_index last, std::uint64_t now_ms) {
 void log_feed::on_page(result<std::vector<storage::log_entry>> page) {
   if (!page) return around_.failed(page.error());
   if (page->empty()) return;
-  if (page->front().index < next_) {
+  if (next_ > log_index{1} && previous_term_ == 0) {
     const auto before = storage::batch_reader::open(page->front().data);
     if (!before) return around_.failed(before.error());
     previous_term_ = before->term().value;
-    previous_fingerprint_ = storage::fingerprint_of(*before);
-    page->erase(page->begin());
+    // A range record that continues after it has no fingerprint of that entry.
+    if (before->index() < next_) {
+      previous_fingerprint_ = storage::fingerprint_of(*before);
+      page->erase(page->begin());
+    }
   }
   if (mutated("feed-leaves-an-entry-out") && page->size() > 1) page->erase(page->begin());
   if (!page->empty()) send(std::move(*page));
@@ -60,6 +63,7 @@ void log_feed::send(std::vector<storage::log_entry> page) {
     size_bytes += one.data.size();
     request.entries.push_back(std::move(one.data));
   }
+  request.committed = page.back().index.value;
   next_ = page.back().index.next();
   under_way_.push_back({request.previous_index, page.back().index.value, size_bytes});
   under_way_bytes_ += size_bytes;

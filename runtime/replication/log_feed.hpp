@@ -23,7 +23,7 @@ class log_feed {
     std::function<void(storage::log_index from, std::size_t size_bytes,
                        std::function<void(result<std::vector<storage::log_entry>>)>)>
         read;
-    std::function<void(append_request)> send;  ///< the rest of it is filled in
+    std::function<void(append_request)> send;  ///< sets the term, and lowers `committed` from the last entry
     std::function<void(const error&)> failed;  ///< the feed must be dropped
   };
   log_feed(storage::log_index next, const feed_options& options, environment around);

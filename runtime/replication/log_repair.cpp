@@ -94,7 +94,10 @@ void log_repair::survey(log_index from) {
 
 void log_repair::on_surveyed(result<storage::log_survey> page) {
   if (!page) return end(failure(page.error()));
-  std::ranges::copy(page->corrupt, std::back_inserter(corrupt_));
+  for (const auto index : page->corrupt) {
+    const auto through = page->corrupt_through.find(index);
+    corrupt_.push_back({index, through == page->corrupt_through.end() ? index : through->second});
+  }
   if (!page->at_end) return survey(page->next);
   look_at_holes();
 }
@@ -106,22 +109,20 @@ void log_repair::look_at_holes() {
     if (!around_.log.bounds(shard_).sound) return put({}, last);
     return end(0);
   }
-  around_.tell(name() + ": " + std::to_string(corrupt_.size()) + " batches are corrupt, starting at " +
-               std::to_string(corrupt_.front().value) + "; fetching them from other nodes");
+  std::uint64_t count = 0;
+  for (const auto& found : corrupt_) count += found.through.value - found.from.value + 1;
+  around_.tell(name() + ": " + std::to_string(count) + " batches are corrupt, starting at " +
+               std::to_string(corrupt_.front().from.value) + "; fetching them from other nodes");
   if (mutated("corrupt-log-cut-off")) {
-    const auto cut = around_.log.truncate_suffix(shard_, corrupt_.front());
-    return end(cut.map([this] { return std::uint64_t{corrupt_.size()}; }));
+    const auto cut = around_.log.truncate_suffix(shard_, corrupt_.front().from);
+    return end(cut.map([count] { return count; }));
   }
-  for (const auto index : corrupt_) {
-    if (index > committed_) {
-      tail_.push_back({committed_.next(), last});
-      break;
-    }
-    if (!holes_.empty() && holes_.back().through.next() == index)
-      holes_.back().through = index;
-    else
-      holes_.push_back({index, index});
+  for (const auto& [from, through] : corrupt_) {
+    if (from > committed_) break;
+    if (holes_.empty() || holes_.back().through.next() != from) holes_.push_back({from, from});
+    holes_.back().through = std::min(through, committed_);
   }
+  if (corrupt_.back().through > committed_) tail_.push_back({committed_.next(), last});
   phase_ = phase::asking;
   turn_ = around_.host.random_below(std::max<std::size_t>(around_.others().size(), 1));
   ask();
@@ -133,11 +134,13 @@ void log_repair::ask() {
   ask_at_ms_ = around_.host.now_ms() + ask_again_after_ms;
   const auto others = around_.others();
   if (others.empty()) return;
-  const auto wanted = holes_.empty()
-                          ? hole{log_index{tail_.front().from.value + gathered_.size()}, tail_.front().through}
-                          : holes_.front();
+  const auto wanted = holes_.empty() ? missing_tail() : holes_.front();
   around_.peers.send({shard_.value, self_.value, others[turn_ % others.size()].value,
                       mend_request{wanted.from.value, wanted.through.value, session_}});
+}
+
+log_repair::hole log_repair::missing_tail() const {
+  return {gathered_.empty() ? tail_.front().from : gathered_.back().index.next(), tail_.front().through};
 }
 
 void log_repair::receive(const mend_answer& what) {
@@ -154,9 +157,8 @@ std::vector<log_entry> log_repair::sound_entries(const mend_answer& what, hole o
   if (what.from != of.from.value) return sound;
   for (const auto& data : what.entries) {
     const auto one = open_entry(std::make_shared<const bytes>(data));
-    if (!one || one->index.value != of.from.value + sound.size() || one->index > of.through ||
-        one->index.value > what.committed)
-      break;
+    const auto next = sound.empty() ? of.from : sound.back().index.next();
+    if (!one || !one->covers(next) || next > of.through || one->index.value > what.committed) break;
     sound.push_back({one->index, data});
   }
   return sound;
@@ -166,16 +168,20 @@ void log_repair::take_committed(const mend_answer& what) {
   auto sound = sound_entries(what, holes_.front());
   if (sound.empty()) return;
   const auto through = sound.back().index;
-  if (through == holes_.front().through)
-    holes_.pop_front();
-  else
-    holes_.front().from = through.next();
+  if (through > committed_) {
+    // A range record reaches into the tail, so the rest of the log is replaced as one.
+    tail_ = {{holes_.front().from, around_.log.bounds(shard_).last}};
+    holes_.clear();
+    return take_tail(what);
+  }
+  while (!holes_.empty() && holes_.front().through <= through) holes_.pop_front();
+  if (!holes_.empty()) holes_.front().from = std::max(holes_.front().from, through.next());
   put(std::move(sound), around_.log.bounds(shard_).last);
 }
 
 void log_repair::take_tail(const mend_answer& what) {
   const auto& tail = tail_.front();
-  auto sound = sound_entries(what, {log_index{tail.from.value + gathered_.size()}, tail.through});
+  auto sound = sound_entries(what, missing_tail());
   for (auto& one : sound) {
     gathered_bytes_ += one.data.size();
     gathered_.push_back(std::move(one));
@@ -184,7 +190,7 @@ void log_repair::take_tail(const mend_answer& what) {
     return end(
         failure(error_kind::internal, "tail_too_long",
                 name() + " is corrupt and has too many entries that are not known to be committed; replace this node"));
-  const log_index through{tail.from.value + gathered_.size() - 1};
+  const log_index through{missing_tail().from.value - 1};
   if (through < tail.through) {
     const auto hard = around_.log.read_hard_state(shard_);
     if (!hard) return end(failure(hard.error()));
@@ -230,8 +236,12 @@ mend_answer answer_repair(storage::journal& log, storage::shard_id shard, const 
   // Something further on may be corrupt here too.
   if (!page) page = log.read(shard, log_index{what.from}, 1);
   if (!page) return answer;
-  for (auto& one : *page)
-    if (one.index.value <= through) answer.entries.push_back(std::move(one.data));
+  // A range record may end after `through`.
+  for (std::uint64_t next = what.from; auto& one : *page) {
+    if (next > through || one.index.value > answer.committed) break;
+    next = one.index.value + 1;
+    answer.entries.push_back(std::move(one.data));
+  }
   return answer;
 }
 

@@ -57,6 +57,7 @@ class log_repair {
   void on_surveyed(result<storage::log_survey> page);
   void look_at_holes();
   void ask();
+  [[nodiscard]] hole missing_tail() const;
   void take_committed(const mend_answer& what);
   void take_tail(const mend_answer& what);
   [[nodiscard]] std::vector<storage::log_entry> sound_entries(const mend_answer& what, hole of) const;
@@ -71,7 +72,7 @@ class log_repair {
   const environment around_;
   const std::uint64_t session_;
   phase phase_ = phase::quieting;
-  std::vector<storage::log_index> corrupt_;
+  std::vector<hole> corrupt_;
   std::deque<hole> holes_;  ///< of what is committed
   std::deque<hole> tail_;   ///< at most one: all that is not known to be committed, if anything of it is corrupt
   std::vector<storage::log_entry> gathered_;  ///< of the tail

@@ -30,6 +30,16 @@ result<entry> entry_at(storage::journal& log, storage::shard_id shard, log_index
 
 entry_label label_of(const entry& from, configuration members) { return {from.term, from.kind, std::move(members)}; }
 
+/// Only committed batches expire, so the log is committed up to a range record.
+void commit_tail(log_start& start) {
+  auto& point = start.point;
+  point.committed = start.tail.back().index;
+  point.committed_term = start.tail.back().term;
+  point.configurations.erase(point.configurations.begin(), std::prev(point.configurations.end()));
+  point.entries.clear();
+  start.tail.clear();
+}
+
 result<void> read_tail(storage::journal& log, storage::shard_id shard, log_index last, log_start& into) {
   for (auto at = into.point.committed.next(); at <= last;) {
     BV_ASSIGN(auto page, log.read(shard, at, page_bytes));
@@ -45,6 +55,7 @@ result<void> read_tail(storage::journal& log, storage::shard_id shard, log_index
       into.point.entries.push_back(label_of(found, std::move(members)));
       at = found.index.next();
       into.tail.push_back(std::move(found));
+      if (into.tail.back().is_range()) commit_tail(into);
     }
   }
   return {};
@@ -88,7 +99,7 @@ result<log_start> read_log_start(storage::journal& log, storage::shard_id shard)
   // The first entry is the same on all servers: whoever founds a group writes the same one, others get it from them.
   committed = std::max({std::min(committed, bounds.last), of, bounds.first, log_index{1}});
   BV_ASSIGN(const auto last_committed, entry_at(log, shard, committed));
-  found.point.committed = committed;
+  found.point.committed = last_committed.index;
   found.point.committed_term = last_committed.term;
   found.next_offset = last_committed.next_offset;
   BV_TRY(read_configuration(log, shard, of, found));

@@ -24,6 +24,7 @@ class log_writer {
   [[nodiscard]] storage::log_index oldest_in_flight() const {
     return in_flight_.empty() ? storage::log_index{} : in_flight_.front().last;
   }
+  [[nodiscard]] bool is_idle() const { return waiting_.empty() && in_flight_.empty(); }
   /// A truncation waits.
   [[nodiscard]] bool truncating() const { return !waiting_.empty(); }
 

@@ -119,8 +119,9 @@ void raft_group::tick() {
 }
 
 void raft_group::receive(message what) {
-  if (!working() || what.shard != shard_.value || what.receiver != self_.value || what.sender == self_.value) return;
-  if (stall_.stalled()) return;
+  if (what.shard != shard_.value || what.receiver != self_.value || what.sender == self_.value) return;
+  if (phase_ == phase::storing_ranges) return defer(std::move(what));
+  if (!working() || stall_.stalled()) return;
   const server_id from{what.sender};
   const auto* const answered = std::get_if<append_answer>(&what.body);
   if (answered == nullptr || answered->rejected > 0) wake();
@@ -177,7 +178,8 @@ bool raft_group::receive_entries(server_id from, append_request what) {
   std::vector<entry_label> labels;
   for (auto& data : std::exchange(what.entries, {})) {
     auto one = open_entry(std::make_shared<const bytes>(std::move(data)));
-    if (!one || one->index.value != what.previous_index + opened.size() + 1) return false;
+    if (!one || !one->covers((opened.empty() ? log_index{what.previous_index} : opened.back().index).next()))
+      return false;
     entry_label label{one->term, one->kind, {}};
     if (one->kind == entry_kind::configuration) {
       auto members = configuration_in(*one);
@@ -191,6 +193,7 @@ bool raft_group::receive_entries(server_id from, append_request what) {
     around_.listener.on_conflict(*conflict);
     return false;
   }
+  if (std::ranges::any_of(opened, &entry::is_range)) return receive_ranges(from, what, std::move(opened));
   incoming_ = std::move(opened);
   consensus_->receive(from, what, labels);
   incoming_.clear();

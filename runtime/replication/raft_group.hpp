@@ -129,7 +129,7 @@ class raft_group final : private consensus_world {
   [[nodiscard]] std::optional<follower_view> follower(server_id who) const;
 
  private:
-  enum class phase : std::uint8_t { idle, founding, running };
+  enum class phase : std::uint8_t { idle, founding, running, storing_ranges };
   /// A second: long enough that a shop with few customers does not go to sleep between two of them.
   static constexpr unsigned rest_after_ticks = 20;
   struct pending_change {
@@ -174,6 +174,12 @@ class raft_group final : private consensus_world {
   /// False if the request was dropped.
   bool receive_entries(server_id from, append_request what);
   std::optional<storage::log_index> find_conflict(const append_request& request, const std::vector<entry>& entries);
+  /// As receive_entries(), for a request with range records.
+  bool receive_ranges(server_id from, const append_request& request, std::vector<entry> entries);
+  [[nodiscard]] storage::log_index first_difference(storage::log_index previous,
+                                                    const std::vector<entry>& entries) const;
+  void defer(message what);
+  result<void> restart_after_ranges();
   void add_digest(append_request& request) const;
   void receive_answer(server_id from, const append_answer& what);
   void check_stall(server_id from, const append_answer& answer);
@@ -216,10 +222,11 @@ class raft_group final : private consensus_world {
   std::uint64_t leader_term_ = 0;           ///< of the newest append request
   storage::log_index final_before_leader_;  ///< last_final() at the first request of that term
   storage::event_offset next_offset_{1};
-  log_start founded_;             ///< while the founding entry is written
-  std::vector<entry> incoming_;   ///< of the append request that is being dealt with
-  shared_bytes proposal_;         ///< while it is handed over
-  std::optional<error> failure_;  ///< nothing leaves any more
+  log_start founded_;              ///< while the founding entry is written
+  std::vector<entry> incoming_;    ///< of the append request that is being dealt with
+  std::vector<message> deferred_;  ///< while range records are stored
+  shared_bytes proposal_;          ///< while it is handed over
+  std::optional<error> failure_;   ///< nothing leaves any more
   bool failure_told_ = false;
   bool settling_ = false;
   told told_;

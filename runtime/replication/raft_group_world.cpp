@@ -94,7 +94,8 @@ void raft_group::send_entries(server_id to, append_request what, std::size_t ent
 
 void raft_group::send_message(server_id to, body what) {
   if (auto* const request = std::get_if<append_request>(&what)) add_digest(*request);
-  if (!failure_ && !stall_.stalled()) around_.peers.send({shard_.value, self_.value, to.value, std::move(what)});
+  if (!failure_ && !stall_.stalled() && phase_ != phase::storing_ranges)
+    around_.peers.send({shard_.value, self_.value, to.value, std::move(what)});
 }
 
 // --- The journal -------------------------------------------------------------------------------------------------
@@ -112,6 +113,8 @@ void raft_group::on_durable(log_index through) {
     fail(ticket.error());
   } else if (phase_ == phase::founding) {
     check(run(std::exchange(founded_, {})));
+  } else if (phase_ == phase::storing_ranges) {
+    if (writer_.is_idle()) check(restart_after_ranges());
   } else if (*ticket > 0) {
     consensus_->durable(*ticket);
   }
@@ -141,8 +144,7 @@ void raft_group::start_feed(server_id to, std::optional<log_index> from) {
                                    [this, to](append_request what) {
                                      const auto now = consensus_->view();
                                      what.term = now.term.value;
-                                     what.committed =
-                                         std::min(now.committed.value, what.previous_index + what.entries.size());
+                                     what.committed = std::min(what.committed, now.committed.value);
                                      send_message(to, std::move(what));
                                    },
                                .failed =

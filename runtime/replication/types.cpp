@@ -11,7 +11,8 @@ namespace bv::replication {
 result<entry> open_entry(shared_bytes data) {
   BV_TRY(storage::verify_batch(*data));
   BV_ASSIGN(const auto batch, storage::batch_reader::open(*data));
-  entry found{batch.index(), batch.term(), batch.next_offset(), entry_kind::batch, std::move(data)};
+  entry found{batch.index(),     batch.term(),    batch.next_offset(),
+              entry_kind::batch, std::move(data), batch.first_index()};
   if (!batch.is_control()) return found;
   BV_ASSIGN(const auto content, batch.control());
   found.kind = static_cast<entry_kind>(content.kind);

@@ -44,6 +44,10 @@ struct entry {
   storage::event_offset next_offset;  ///< of the first event after it
   entry_kind kind = entry_kind::batch;
   shared_bytes data;
+  storage::log_index first = index;  ///< earlier if it is a range record
+
+  [[nodiscard]] bool is_range() const { return first != index; }
+  [[nodiscard]] bool covers(storage::log_index wanted) const { return first <= wanted && wanted <= index; }
 };
 
 /// Reads a sealed batch as an entry; every checksum is verified. Errors as storage::batch_reader's, and

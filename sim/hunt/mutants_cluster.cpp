@@ -22,6 +22,8 @@ std::vector<mutant> replica_mutants() {
       {"unverified-tail-reported", "A follower acknowledges entries that were never compared with the leader's log.",
        "commits_are_safe"},
       {"feed-leaves-an-entry-out", "Catch-up from the journal skips the first entry of each page.", "settles"},
+      {"range-keeps-conflict", "A follower appends a range record to entries of a deposed leader.", "replicas_agree"},
+      {"range-loses-digest", "A range record has the digest of the log before its batches.", "log_sound"},
       {"committed-cursor-ahead", "The stored commit cursor includes uncommitted batches, and a restart trusts it.",
        "commits_are_safe"},
       {"corrupt-log-cut-off", "A corrupt log is truncated like a torn write and fetched again from the leader.",

@@ -24,7 +24,7 @@ struct built_in_probe {
 inline constexpr duration before_timer_lead = std::chrono::milliseconds{2};
 
 /// docs/develop/probes.md describes each of them.
-inline constexpr std::array<built_in_probe, 26> built_in_probes{{
+inline constexpr std::array<built_in_probe, 27> built_in_probes{{
     {"before_timer", probe_needs::nothing},      {"command_repeated", probe_needs::nothing},
     {"overloaded", probe_needs::nothing},        {"passivated", probe_needs::nothing},
     {"node_starting", probe_needs::nothing},     {"node_recovered", probe_needs::nothing},
@@ -37,7 +37,8 @@ inline constexpr std::array<built_in_probe, 26> built_in_probes{{
     {"membership_change", probe_needs::cluster}, {"configuration_uncommitted", probe_needs::cluster},
     {"log_transfer", probe_needs::cluster},      {"log_truncated", probe_needs::cluster},
     {"log_repair", probe_needs::cluster},        {"shard_resting", probe_needs::cluster},
-    {"role_change", probe_needs::regions},       {"role_restart", probe_needs::regions},
+    {"range_received", probe_needs::cluster},    {"role_change", probe_needs::regions},
+    {"role_restart", probe_needs::regions},
 }};
 
 /// The built-in probes, followed by those of the loaded C++ and Lua code. Only these can trigger a fault.

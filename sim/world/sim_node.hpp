@@ -201,7 +201,7 @@ class sim_node {
   [[nodiscard]] std::optional<runtime::cluster_options> place_in_cluster() const;
   result<void> see_unseen();
   /// The batch as it was when it was committed. Error `log_changed`: what is there now says something else.
-  result<bytes> before_retention(storage::shard_id shard, const storage::log_entry& now) const;
+  result<bytes> before_retention(storage::shard_id shard, storage::log_index index, bytes_view now) const;
   result<std::vector<observed_record>> decode(storage::shard_id shard, storage::log_index index, bytes_view data) const;
 
   const std::uint16_t number_;

@@ -13,6 +13,7 @@
 #include "sim/observe/breach.hpp"
 #include "sim/world/batch_records.hpp"
 #include "sim/world/sim_node_process.hpp"
+#include "storage/digest/log_digest.hpp"
 #include "storage/log_rules.hpp"
 
 namespace bv::sim {
@@ -250,15 +251,15 @@ result<void> sim_node::see_unseen() {
 
 /// So that checkers judge by all that ever happened, and a state
 /// that retention has written by the events that it stands for.
-result<bytes> sim_node::before_retention(storage::shard_id shard, const storage::log_entry& now) const {
-  const auto batch = storage::batch_reader::open(now.data);
-  if (!batch || !batch->knows_retention()) return now.data;
-  const auto& whole = region_            ? region_->committed(shard, now.index)
-                      : around_.replicas ? around_.replicas->whole(shard, now.index)
-                                         : whole_.at({shard, now.index});
-  if (says_less(now.data, whole)) return whole;
+result<bytes> sim_node::before_retention(storage::shard_id shard, storage::log_index index, bytes_view now) const {
+  const auto batch = storage::batch_reader::open(now);
+  if (!batch || !batch->knows_retention()) return bytes(now);
+  const auto& whole = region_            ? region_->committed(shard, index)
+                      : around_.replicas ? around_.replicas->whole(shard, index)
+                                         : whole_.at({shard, index});
+  if (says_less(now, whole)) return whole;
   return storage::corrupt_at(
-      shard, now.index, {error_kind::internal, "log_changed", "what retention has left of the batch was not in it"});
+      shard, index, {error_kind::internal, "log_changed", "what retention has left of the batch was not in it"});
 }
 
 result<std::vector<observed_record>> sim_node::read_disk() {
@@ -267,17 +268,24 @@ result<std::vector<observed_record>> sim_node::read_disk() {
     const storage::shard_id shard{i};
     auto& log = *process_->store.log;
     const auto last = around_.what.where.clustered() ? seen_[i] : log.bounds(shard).last;
-    for (storage::log_index from{1}; from <= last;) {
-      BV_ASSIGN(const auto page, log.read(shard, from, std::size_t{1} << 20));
-      if (page.empty()) return storage::missing_batch(shard, from);  // it was seen to be committed
+    std::uint64_t digest = 0;
+    for (storage::log_index next{1}; next <= last;) {
+      BV_ASSIGN(const auto page, log.read(shard, next, std::size_t{1} << 20));
+      if (page.empty()) return storage::missing_batch(shard, next);  // it was seen to be committed
       for (const auto& entry : page) {
-        if (entry.index > last) break;
-        if (around_.replicas) around_.replicas->add(id().value, shard, entry.index, entry.data);
-        BV_ASSIGN(const auto whole, before_retention(shard, entry));
-        BV_ASSIGN(auto records, decode(shard, entry.index, whole));
-        for (auto& one : records) all.push_back(std::move(one));
+        if (next > last) break;
+        BV_ASSIGN(const auto stored, storage::batch_reader::open(entry.data));
+        if (around_.replicas && !stored.is_range()) around_.replicas->add(id().value, shard, entry.index, entry.data);
+        for (; next <= entry.index; next = next.next()) {
+          BV_ASSIGN(const auto whole, before_retention(shard, next, entry.data));
+          BV_ASSIGN(auto records, decode(shard, next, whole));
+          for (auto& one : records) all.push_back(std::move(one));
+          digest += storage::fingerprint_of(*storage::batch_reader::open(whole));
+        }
+        if (stored.is_range() && stored.range().digest != digest)
+          return storage::corrupt_at(shard, entry.index,
+                                     {error_kind::internal, "log_changed", "a range record has a wrong digest"});
       }
-      from = page.back().index.next();
     }
   }
   return all;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <iterator>
 #include <map>
+#include <utility>
 #include <vector>
 
 #include "storage/backup/cursors.hpp"
@@ -14,14 +15,17 @@ namespace bv::storage {
 class dropped_records {
  public:
   void see(shard_id shard, batch_reader batch) {
+    const auto first = std::exchange(last_seen_[shard], batch.index()).next();
     if (!batch.knows_retention()) return;
     record_view record;
     std::vector<event_view> events;
     auto& known = states_[shard];
     while (const auto more = batch.next(record, events)) {
       if (!*more) break;
-      if (record.dropped && (known.empty() || record.previous > known.back().state))
-        known.push_back({batch.index(), record.previous});
+      // A log cannot end within a range record.
+      const auto state = std::max(record.previous, batch.index());
+      if (!record.dropped || (!known.empty() && state <= known.back().state)) continue;
+      known.push_back({std::max(batch.first_index(), first), state});
     }
   }
 
@@ -43,6 +47,7 @@ class dropped_records {
     log_index at, state;
   };
   std::map<shard_id, std::vector<dropped>> states_;  ///< both ascending
+  std::map<shard_id, log_index> last_seen_;
 };
 
 }  // namespace bv::storage

@@ -6,7 +6,7 @@ result<std::optional<timestamp>> first_written(log_db& log, shard_id shard, log_
   bytes data;
   for (auto at = from; at <= through; at = at.next()) {
     BV_ASSIGN(const auto batch, log.batch_at(shard, at, data));
-    if (!batch.is_control()) return std::optional(batch.written_at());
+    if (!batch.is_control()) return std::optional(batch.range().first_written_at);
   }
   return std::optional<timestamp>();
 }
@@ -30,7 +30,9 @@ result<restored_shard> ending_at(log_db& log, shard_id shard, log_index last) {
   if (last < log.bounds(shard).first) return restored_shard{};
   bytes data;
   BV_ASSIGN(const auto batch, log.batch_at(shard, last, data));
-  return restored_shard{last, event_offset{batch.next_offset().value - 1}, batch.term()};
+  // The offset of an end within a range record is unknown. Such a log cannot be restored (dropped_records).
+  const auto next_offset = batch.index() == last ? batch.next_offset() : batch.first_offset();
+  return restored_shard{last, event_offset{next_offset.value - 1}, batch.term()};
 }
 
 result<void> cut_before(log_db& log, std::vector<restored_shard>& ends, timestamp time) {
@@ -43,7 +45,9 @@ result<void> cut_before(log_db& log, std::vector<restored_shard>& ends, timestam
       BV_ASSIGN(const auto batch, log.batch_at(shard, at, data));
       if (batch.is_control()) continue;
       if (batch.written_at() < time) break;
-      last = log_index{at.value - 1};
+      at = batch.first_index();
+      last = batch.range().first_written_at < time ? at : log_index{at.value - 1};
+      if (last == at) break;
     }
     BV_ASSIGN(ends[i], ending_at(log, shard, last));
   }

@@ -47,7 +47,9 @@ class cutter {
   void see(shard_id shard, const batch_reader& batch) {
     if (shard.value >= cuts_.size()) cuts_.resize(shard.value + std::size_t{1});
     auto& cut = cuts_[shard.value];
-    cut.reached = cut.reached || is_later(shard, batch);
+    if (cut.reached) return;
+    cut.reached = is_later(shard, batch);
+    if (cut.reached && has_earlier_part(shard, batch)) cut.kept.last = cut.kept.last.next();
     if (!cut.reached) cut.kept = {batch.index(), event_offset{batch.next_offset().value - 1}, batch.term()};
   }
 
@@ -66,6 +68,14 @@ class cutter {
       return true;
     // Control batches have no time of their own: they say 0.
     return options_.until && batch.written_at() > *options_.until;
+  }
+
+  /// The shard then ends within the range record, which dropped_records rejects.
+  bool has_earlier_part(shard_id shard, const batch_reader& batch) const {
+    if (!batch.is_range()) return false;
+    if (options_.until && batch.range().first_written_at > *options_.until) return false;
+    return !options_.through || (epoch_of(batch.term()) <= options_.through_epoch &&
+                                 batch.first_offset() <= options_.through->at(shard.value));
   }
 
   struct cut {

@@ -30,7 +30,7 @@ result<shard_extent> walk_shard(log_db& log, shard_id shard, log_index through, 
       if (entry.index > last) break;
       const auto batch = batch_reader::open(entry.data);
       if (!batch) return corrupt_at(shard, entry.index, batch.error());
-      if (batch->first_offset() != seen.last_offset.next())
+      if (!batch->follows(std::max(seen.last, log_index{bounds.first.value - 1}), seen.last_offset.next()))
         return does_not_join(shard, *batch, seen.last_offset.next());
       BV_TRY(at.take(entry.data.size()));
       digest.add(entry.data);

@@ -27,15 +27,17 @@ std::uint64_t hash_words(std::initializer_list<std::uint64_t> words) {
 
 std::uint64_t checkpoint_checksum(const digest_point& point) { return hash_words({point.fingerprint, point.digest}); }
 
-result<digest_point> point_without_digest(bytes_view data) {
+/// Only a range record knows its digest.
+result<digest_point> point_of_entry(bytes_view data) {
   BV_ASSIGN(const auto batch, batch_reader::open(data));
-  return digest_point{batch.index(), batch.term(), fingerprint_of(batch)};
+  return digest_point{batch.index(), batch.term(), fingerprint_of(batch), batch.range().digest};
 }
 
 }  // namespace
 
 /// Other nodes and stored checkpoints depend on the result: never change it.
 std::uint64_t fingerprint_of(const batch_reader& batch) {
+  if (batch.is_range()) return batch.range().fingerprint;
   // Each founder writes the first configuration itself, in the term that it has stored.
   const bool is_founding = batch.is_control() && batch.index().value == 1;
   return hash_words({is_founding ? 0 : batch.term().value, batch.index().value, batch.first_offset().value,
@@ -54,15 +56,17 @@ result<digest_point> read_digest_point(journal& log, shard_id shard, log_index i
   if (index == later.index) return later;
   BV_ASSIGN(auto page, log.read(shard, index, 1));
   if (page.empty()) return missing_batch(shard, index);
-  BV_ASSIGN(auto point, point_without_digest(page.front().data));
-  if (later.digest == 0 || later.index.value - index.value > subtracted_batches_max) return point;
+  BV_ASSIGN(auto point, point_of_entry(page.front().data));
+  if (point.index != index) return digest_point{index, point.term};
+  if (point.digest != 0 || later.digest == 0 || later.index.value - index.value > subtracted_batches_max) return point;
   auto digest = later.digest - later.fingerprint;
   auto next = index.next();
   for (std::uint64_t pages = 0; next < later.index; ++pages) {
     if (pages == subtracted_pages_max) return point;
     BV_ASSIGN(page, log.read(shard, next, log_page_size_bytes));
     for (auto entry = page.begin(); entry != page.end() && next < later.index; ++entry, next = next.next()) {
-      BV_ASSIGN(const auto between, point_without_digest(entry->data));
+      BV_ASSIGN(const auto between, point_of_entry(entry->data));
+      if (between.digest != 0) return point;
       digest -= between.fingerprint;
     }
   }
@@ -104,9 +108,12 @@ result<void> log_digest::load_checkpoint(log_index committed) {
   BV_ASSIGN(const auto checksum, log_.read_cursor(digest_checksum_cursor, shard_));
   BV_ASSIGN(const auto page, read_if_intact(log_index{index.value}, 1));
   if (page.empty()) return {};
-  BV_ASSIGN(auto point, point_without_digest(page.front().data));
-  point.digest = digest.value;
-  if (checkpoint_checksum(point) != checksum.value) return {};
+  BV_ASSIGN(auto point, point_of_entry(page.front().data));
+  if (point.digest == 0) {
+    point.digest = digest.value;
+    if (checkpoint_checksum(point) != checksum.value) return {};
+  }
+  if (point.index > committed) return {};
   checkpoint_ = prefix_next_ = point.index;
   prefix_digest_ = point.digest - point.fingerprint;
   return {};
@@ -122,7 +129,13 @@ void log_digest::write_checkpoint(const digest_point& point) {
 }
 
 void log_digest::append(bytes_view batch) {
-  auto point = point_without_digest(batch);
+  auto point = point_of_entry(batch);
+  if (point && point->digest != 0) {
+    BV_ASSERT(point->index > last(), "a range record does not follow the last batch of the digest");
+    points_.clear();
+    origin_ = prefix_next_ = point->index;
+    prefix_digest_ = point->digest - point->fingerprint;
+  }
   BV_ASSERT(point && point->index == (points_.empty() ? origin_ : points_.back().index.next()),
             "a batch does not follow the last one of the digest");
   point->digest = point->fingerprint + (points_.empty() ? 0 : points_.back().digest);
@@ -156,15 +169,28 @@ std::optional<digest_point> log_digest::at_or_after(log_index index) const {
   return points_.empty() || index.value == 0 ? std::nullopt : at(std::max(index, points_.front().index));
 }
 
+/// A range record has taken the prefix past the origin.
+void log_digest::move_origin() {
+  const auto first = points_.front();
+  const auto before_points = first.digest - first.fingerprint;
+  for (auto& point : points_) point.digest -= before_points;
+  origin_ = first.index;
+  if (prefix_next_ <= origin_) return;
+  prefix_digest_ -= points_.at(prefix_next_.value - 1 - origin_.value).digest;
+  prefix_next_ = origin_;
+}
+
 result<void> log_digest::catch_up(const std::vector<log_entry>& page) {
-  BV_ASSERT(!is_complete(), "a complete digest catches up");
+  if (is_complete()) return {};  // a range record has arrived meanwhile
   if (page.empty()) return missing_batch(shard_, prefix_next_);
   digest_point last;
   for (auto entry = page.begin(); entry != page.end() && !is_complete(); ++entry) {
-    BV_ASSERT(entry->index == prefix_next_, "a page does not continue the digest");
-    BV_ASSIGN(last, point_without_digest(entry->data));
-    prefix_digest_ += last.fingerprint;
-    prefix_next_ = prefix_next_.next();
+    BV_ASSIGN(last, point_of_entry(entry->data));
+    BV_ASSERT(last.index == prefix_next_ || (last.digest != 0 && last.index > prefix_next_),
+              "a page does not continue the digest");
+    prefix_digest_ = last.digest != 0 ? last.digest : prefix_digest_ + last.fingerprint;
+    prefix_next_ = last.index.next();
+    if (prefix_next_ > origin_) move_origin();
   }
   last.digest = prefix_digest_;
   write_checkpoint(is_complete() ? *at(committed_) : last);

@@ -12,6 +12,7 @@
 namespace bv::storage {
 
 /// A hash of what retention and erasure preserve of a batch: its term, index, offsets and stamp.
+/// Of a range record, that of its last batch.
 std::uint64_t fingerprint_of(const batch_reader& batch);
 
 /// Identifies a batch and the log that ends with it. A fingerprint or digest of 0 is unknown.
@@ -26,7 +27,7 @@ struct digest_point {
 bool points_differ(const digest_point& first, const digest_point& second);
 
 /// The point of `index`, computed backwards from the `later` one. The batches between them must be committed. The
-/// digest is unknown if they are too many. Blocks on the disk. Errors: the journal's.
+/// digest is unknown if they are too many, or have been merged. Blocks on the disk. Errors: the journal's.
 result<digest_point> read_digest_point(journal& log, shard_id shard, log_index index, const digest_point& later);
 
 /// The digests of a shard's log at its recent and uncommitted batches. One thread.
@@ -40,7 +41,7 @@ class log_digest {
 
   /// Call it once, then append() the batches after `committed`. Errors: the journal's.
   result<void> start(log_index committed);
-  /// `batch` is verified, and follows the last one.
+  /// `batch` is verified, and follows the last one. A range record replaces all points by that of its last batch.
   void append(bytes_view batch);
   void truncate(log_index from);
   /// Forgets old points, and sometimes writes a checkpoint.
@@ -65,6 +66,7 @@ class log_digest {
   static constexpr std::size_t checkpoint_size_bytes = std::size_t{256} << 10;
 
   result<void> load_checkpoint(log_index committed);
+  void move_origin();
   void write_checkpoint(const digest_point& point);
   result<std::vector<log_entry>> read_if_intact(log_index from, std::size_t size_bytes_max);
 

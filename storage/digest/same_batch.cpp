@@ -53,6 +53,17 @@ result<bool> is_same_batch(bytes_view first, bytes_view second) {
   if (first == second) return true;
   BV_ASSIGN(const auto first_batch, batch_reader::open(first));
   BV_ASSIGN(const auto second_batch, batch_reader::open(second));
+  if (first_batch.is_range() || second_batch.is_range()) {
+    const auto point_of = [](const batch_reader& batch) {
+      return digest_point{batch.index(), batch.term(), fingerprint_of(batch), batch.range().digest};
+    };
+    if (first_batch.index() == second_batch.index())
+      return !points_differ(point_of(first_batch), point_of(second_batch));
+    const bool is_first_shorter = first_batch.index() < second_batch.index();
+    const auto &shorter = is_first_shorter ? first_batch : second_batch,
+               &longer = is_first_shorter ? second_batch : first_batch;
+    return shorter.term() == longer.term() && longer.follows(shorter.index(), shorter.next_offset());
+  }
   if (fingerprint_of(first_batch) != fingerprint_of(second_batch)) return false;
   if (first_batch.is_control() && second_batch.is_control())
     return first_batch.index().value == 1;  // see fingerprint_of()

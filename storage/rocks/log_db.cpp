@@ -1,9 +1,10 @@
-// Two column families. "default": one key a batch, {shard BE16, index BE64}; the bytes go to blob files when
-// a memtable is flushed, so that compaction moves keys only and a batch is written twice in all (write-ahead
-// log, blob) however long it lives. "meta": what is small and overwritten:
+// Two column families. "default": {shard BE16, index BE64} holds a batch, or the range record or compressed block that
+// ends there. The bytes go to blob files when a memtable is flushed, so that RocksDB's compaction moves keys only.
+// "meta": what is small and overwritten:
 //   f                          {shard count u16}
 //   h {shard BE16}             {term u64, vote u64}
 //   p {shard BE16}             {first index kept u64}
+//   k {shard BE16}             {last compressed index u64}
 //   c {shard BE16} {name}      {offset u64}
 #include "storage/rocks/log_db.hpp"
 
@@ -31,27 +32,6 @@ constexpr std::uint64_t present_max = std::uint64_t{1} << 40;
 
 const rocksdb::ReadOptions plain_reads;
 
-log_index index_of(const rocksdb::Slice& key) {
-  decoder in(key.ToStringView());
-  in.key16();
-  return log_index{in.key64()};
-}
-
-/// Verifies one batch and that it is the one that belongs there.
-result<batch_reader> check_batch(shard_id shard, log_index index, bytes_view data) {
-  if (auto sound = verify_batch(data); !sound) return corrupt_at(shard, index, std::move(sound).error());
-  auto batch = batch_reader::open(data);
-  if (batch->index() != index)
-    return corrupt_at(shard, index,
-                      {error_kind::internal, "journal_corrupt",
-                       "the batch has the unexpected index " + std::to_string(batch->index().value)});
-  return batch;
-}
-
-tl::unexpected<error> failed_read(shard_id shard, log_index index, const rocksdb::Status& status) {
-  return corrupt_at(shard, index, to_error(status, "can't read the journal"));
-}
-
 }  // namespace
 
 log_db::log_db(const store_options& options, std::string folder)
@@ -75,6 +55,7 @@ result<std::unique_ptr<log_db>> log_db::open(const store_options& options, const
   if (required) BV_TRY(opened->tracker_->start(required->derived_generation));
   BV_TRY(opened->check_blob_files());
   BV_TRY(opened->check_settings(options.shards, access::full));
+  BV_TRY(opened->load_compacted());
   for (std::uint16_t i = 0; i < opened->shards(); ++i) {
     auto loaded = opened->load_bounds(shard_id{i});
     if (loaded) continue;
@@ -99,6 +80,7 @@ result<std::unique_ptr<log_db>> log_db::open_in_use(const store_options& options
   BV_TRY(opened->open_database(access::read));
   BV_TRY(opened->check_blob_files());
   BV_TRY(opened->check_settings(options.shards, access::read));
+  BV_TRY(opened->load_compacted());
   for (std::uint16_t i = 0; i < options.shards; ++i) BV_TRY(opened->load_bounds(shard_id{i}));
   return opened;
 }
@@ -150,14 +132,17 @@ result<void> log_db::check_settings(std::uint16_t shards, access wanted) {
   return {};
 }
 
-std::unique_ptr<rocksdb::Iterator> log_db::range(shard_id shard, log_index from, log_index until) const {
-  return std::make_unique<bounded_iterator>(*db_, batches_, batch_key(shard, from), batch_key(shard, until),
-                                            walk_options());
+result<void> log_db::load_compacted() {
+  compacted_.resize(shards());
+  bounded_iterator at(*db_, meta_, "k", "l", walk_options());
+  for (at.SeekToFirst(); at.Valid(); at.Next())
+    if (const auto shard = decoder(at.key().ToStringView().substr(1)).key16(); shard < shards())
+      compacted_[shard].value = decoder(at.value().ToStringView()).fixed<std::uint64_t>();
+  return checked(at.status(), "can't read the journal's settings");
 }
 
 std::unique_ptr<rocksdb::Iterator> log_db::end_of(shard_id shard) const {
-  auto at = std::make_unique<bounded_iterator>(*db_, batches_, batch_key(shard, {}),
-                                               batch_key(shard, log_index{~std::uint64_t{0}}), rocksdb::ReadOptions{});
+  auto at = iterate(shard);
   at->SeekToLast();
   return at;
 }
@@ -175,12 +160,13 @@ result<void> log_db::load_bounds(shard_id shard) {
   BV_ASSIGN(found.first, first_kept(shard));
   const auto at = end_of(shard);
   if (!at->status().ok()) return failed_read(shard, last_present(shard, found.first), at->status());
-  BV_TRY(check_end(shard, at->Valid() ? index_of(at->key()).next() : found.first));
+  const auto next = at->Valid() ? index_in_key(at->key().ToStringView()).next() : found.first;
+  BV_TRY(check_end(shard, next));
+  if (next <= compacted(shard)) return missing_batch(shard, next);
   if (at->Valid()) {
-    BV_TRY(check_batch(shard, index_of(at->key()), at->value().ToStringView()).map([&](const batch_reader& last) {
-      extend(found, last);
-    }));
     bytes data;
+    BV_ASSIGN(const auto last, batch_at(shard, log_index{next.value - 1}, data));
+    extend(found, last);
     BV_ASSIGN(const auto first, batch_at(shard, found.first, data));
     found.first_offset = first.first_offset();
     BV_TRY(check_tail(shard, found));
@@ -203,13 +189,17 @@ result<void> log_db::check_end(shard_id shard, log_index next) const {
 log_index log_db::last_in_place(shard_id shard, log_index first) const {
   const auto at = end_of(shard);
   if (!at->Valid()) return last_present(shard, first);
-  const auto last = index_of(at->key());
-  return look_at(shard, last.next()).IsNotFound() ? last : last_present(shard, last);
+  const auto last = index_in_key(at->key().ToStringView());
+  return last >= compacted(shard) && look_at(shard, last.next()).IsNotFound() ? last : last_present(shard, last);
 }
 
 log_index log_db::last_present(shard_id shard, log_index first) const {
   // An iterator does not say which key it could not read the value of. A damaged batch is present all the same.
-  const auto present = [&](std::uint64_t index) { return !look_at(shard, log_index{index}).IsNotFound(); };
+  const auto present = [&, at = iterate(shard)](std::uint64_t index) {
+    if (index <= compacted(shard).value || !look_at(shard, log_index{index}).IsNotFound()) return true;
+    at->Seek(batch_key(shard, log_index{index}));
+    return at->Valid() || !at->status().ok();
+  };
   // A file of keys that is corrupt says of all keys in its range that they may be there: then there is no end.
   std::uint64_t step = 1;
   while (step < present_max && present(first.value + step)) step *= 2;
@@ -224,24 +214,21 @@ log_index log_db::last_present(shard_id shard, log_index first) const {
 
 result<void> log_db::check_tail(shard_id shard, const log_bounds& bounds) {
   std::size_t size_bytes = 0;
-  std::uint64_t count = 0;
-  auto expected = bounds.last;
-  auto next_offset = event_offset{bounds.last_offset.value + 1};
-  const auto at = range(shard, bounds.first, bounds.last.next());
-  for (at->SeekToLast(); at->Valid() && count < checked_batches_max && size_bytes < checked_size_bytes_max;
-       at->Prev(), ++count) {
-    if (index_of(at->key()) != expected) return missing_batch(shard, expected);
-    BV_ASSIGN(const auto batch, check_batch(shard, expected, at->value().ToStringView()));
-    if (batch.first_offset().value + batch.event_count() != next_offset.value)
-      return corrupt_at(shard, expected,
-                        {error_kind::internal, "journal_corrupt",
-                         "the batch's events are not followed by offset " + std::to_string(next_offset.value)});
-    next_offset = batch.first_offset();
-    size_bytes += at->value().size();
-    expected = log_index{expected.value - 1};
+  std::optional<batch_reader> later;  // only its header is used
+  bytes data;
+  auto index = bounds.last;
+  for (std::uint64_t count = 0;
+       index >= bounds.first && count < checked_batches_max && size_bytes < checked_size_bytes_max; ++count) {
+    BV_ASSIGN(const auto batch, batch_at(shard, index, data));
+    if (later && batch.index() < later->index() && !later->follows(batch.index(), batch.next_offset()))
+      return corrupt_at(
+          shard, index,
+          {error_kind::internal, "journal_corrupt",
+           "the batch's events are not followed by offset " + std::to_string(later->first_offset().value)});
+    later = batch;
+    size_bytes += data.size();
+    index.value = batch.first_index().value - 1;
   }
-  if (!at->status().ok()) return failed_read(shard, expected, at->status());
-  if (!at->Valid() && expected >= bounds.first) return missing_batch(shard, expected);
   return {};
 }
 
@@ -253,57 +240,6 @@ log_bounds log_db::bounds(shard_id shard) const {
 void log_db::set_bounds(shard_id shard, const log_bounds& bounds) {
   const std::lock_guard lock(bounds_mutex_);
   bounds_.at(shard.value) = bounds;
-}
-
-result<std::vector<log_entry>> log_db::read(shard_id shard, log_index from, std::size_t size_bytes_max) {
-  const auto known = bounds(shard);
-  if (from < known.first) return dropped(shard, known);
-  std::vector<log_entry> page;
-  if (from > known.last) return page;
-  // An entity's history is followed from batch to batch: an
-  // iterator for each would cost several times what a look-up does.
-  bytes data;
-  const auto status = db_->Get(plain_reads, batches_, batch_key(shard, from), &data);
-  if (status.IsNotFound()) {
-    BV_TRY(absent(shard, from));
-    return page;
-  }
-  if (!status.ok()) return failed_read(shard, from, status);
-  BV_TRY(check_batch(shard, from, data));
-  std::size_t size_bytes = data.size();
-  page.push_back({from, std::move(data)});
-  if (size_bytes >= size_bytes_max || from == known.last) return page;
-  auto expected = from.next();
-  const auto at = range(shard, expected, known.last.next());
-  for (at->Seek(batch_key(shard, expected)); at->Valid(); at->Next()) {
-    if (index_of(at->key()) != expected) break;
-    BV_TRY(check_batch(shard, expected, at->value().ToStringView()));
-    size_bytes += at->value().size();
-    page.push_back({expected, at->value().ToString()});
-    expected = expected.next();
-    if (size_bytes >= size_bytes_max) return page;
-  }
-  if (!at->status().ok()) return failed_read(shard, expected, at->status());
-  if (expected <= known.last) BV_TRY(absent(shard, expected));
-  return page;
-}
-
-result<void> log_db::absent(shard_id shard, log_index index) const {
-  // Bounds change before the batches do: what a reader misses may just have been dropped or truncated.
-  const auto now = bounds(shard);
-  if (index < now.first) return dropped(shard, now);
-  if (index > now.last) return {};
-  return missing_batch(shard, index);
-}
-
-result<batch_reader> log_db::batch_at(shard_id shard, log_index index, bytes& data) {
-  const auto status = db_->Get(plain_reads, batches_, batch_key(shard, index), &data);
-  if (status.IsNotFound()) {
-    BV_TRY(absent(shard, index));
-    return missing_batch(shard, index);
-  }
-  if (!status.ok()) return failed_read(shard, index, status);
-  return check_batch(shard, index, data);
 }
 
 result<log_index> log_db::find(shard_id shard, event_offset offset) {

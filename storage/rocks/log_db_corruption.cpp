@@ -1,6 +1,7 @@
 // What the database says of a log some of whose batches can't be read: where it ends all the same, and which they are.
 #include <algorithm>
 
+#include "storage/compaction/ranges.hpp"
 #include "storage/log_rules.hpp"
 #include "storage/rocks/log_db.hpp"
 
@@ -45,8 +46,9 @@ result<void> log_db::load_unsound_bounds(shard_id shard, const error& why) {
 log_bounds log_db::ends_of(shard_id shard, log_bounds known, const std::vector<log_entry>& fresh) {
   bytes data;
   const auto open = [&](log_index index) -> result<batch_reader> {
-    const auto given = std::ranges::find(fresh, index, &log_entry::index);
-    return given == fresh.end() ? batch_at(shard, index, data) : batch_reader::open(given->data);
+    const auto given = std::ranges::lower_bound(fresh, index, {}, &log_entry::index);
+    const bool is_given = given != fresh.end() && can_append(log_index{index.value - 1}, given->index, given->data);
+    return !is_given ? batch_at(shard, index, data) : batch_reader::open(given->data);
   };
   known.sound = true;
   if (const auto first = open(known.first))
@@ -60,19 +62,39 @@ log_bounds log_db::ends_of(shard_id shard, log_bounds known, const std::vector<l
   return known;
 }
 
+/// RocksDB does not tell the key of a value that it cannot read, so this searches for the next readable index. It may
+/// pass intact batches between two corrupt ones, which are then repaired too.
+log_index log_db::end_of_corruption(shard_id shard, log_index index) const {
+  if (!look_at(shard, index).IsNotFound()) return index;
+  const auto end = bounds(shard).last.value + 1;
+  auto low = index.value, high = low + 1;
+  for (std::uint64_t step = 2; high < end && !block_at(shard, log_index{high}); step *= 2) {
+    low = high;
+    high = std::min(low + step, end);
+  }
+  while (low + 1 < high) {
+    const auto middle = low + (high - low) / 2;
+    (block_at(shard, log_index{middle}) ? high : low) = middle;
+  }
+  return log_index{low};
+}
+
 result<log_survey> log_db::survey(shard_id shard, log_index from, std::size_t size_bytes_max) {
   log_survey seen{std::max(from, bounds(shard).first), false, {}};
-  bytes data;
-  for (std::size_t size_bytes = 0; size_bytes < size_bytes_max; seen.next = seen.next.next()) {
+  for (std::size_t size_bytes = 0; size_bytes < size_bytes_max;) {
     if (seen.next > bounds(shard).last) {
       seen.at_end = true;
       break;
     }
-    data.clear();
-    const auto batch = batch_at(shard, seen.next, data);
+    const auto block = block_at(shard, seen.next);
+    const auto last = block ? (*block)->last() : end_of_corruption(shard, seen.next);
     const auto now = bounds(shard);  // it may have been dropped or truncated meanwhile
-    if (!batch && seen.next >= now.first && seen.next <= now.last) seen.corrupt.push_back(seen.next);
-    size_bytes += std::max(data.size(), least_step_bytes);
+    if (!block && seen.next >= now.first && seen.next <= now.last) {
+      seen.corrupt.push_back(seen.next);
+      if (last > seen.next) seen.corrupt_through[seen.next] = last;
+    }
+    size_bytes += std::max(block ? size_of_entries((*block)->entries) : 0, least_step_bytes);
+    seen.next = last.next();
   }
   return seen;
 }

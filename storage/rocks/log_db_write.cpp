@@ -43,6 +43,7 @@ void log_db::begin() {
 }
 
 void log_db::put_batch(shard_id shard, log_index index, bytes_view data) {
+  mark_format_for(data);
   pending_.Put(batches_, batch_key(shard, index), rocksdb::Slice(data.data(), data.size()));
 }
 
@@ -64,7 +65,14 @@ void log_db::erase_cursor(std::string_view subscription, shard_id shard) {
 }
 
 void log_db::erase_from(shard_id shard, log_index from) {
-  pending_.DeleteRange(batches_, batch_key(shard, from), batch_key(shard, log_index{~std::uint64_t{0}}));
+  pending_.DeleteRange(batches_, batch_key(shard, from), batch_key(shard, format_mark_index));
+  if (from > compacted(shard)) return;
+  const log_index last{from.value - 1};
+  // If the block is corrupt, the log then lacks its last batches, which every read reports.
+  if (const auto split = block_at(shard, last); last.value > 0 && split && (*split)->last() > last)
+    for (const auto& [index, data] : (*split)->entries)
+      if (index <= last) put_batch(shard, index, data);
+  set_compacted(shard, last);
 }
 
 void log_db::drop_before(shard_id shard, log_index old_first, log_index first) {
@@ -114,14 +122,25 @@ result<void> log_db::with_files(const std::function<result<void>(const std::vect
   });
 }
 
-/// Only keys are merged: a file of batches goes once none of them is the newest in its place.
 result<void> log_db::reclaim(shard_id shard, log_index until) {
   const auto from = batch_key(shard, log_index{}), end = batch_key(shard, until);
   const rocksdb::Slice low(from), high(end);
+  return compact_keys(&low, &high);
+}
+
+result<void> log_db::reclaim_all() { return compact_keys(nullptr, nullptr); }
+
+/// Only keys are merged: a file of batches goes once none of them is the newest in its place.
+result<void> log_db::compact_keys(const rocksdb::Slice* from, const rocksdb::Slice* until) {
   rocksdb::CompactRangeOptions options;
   options.exclusive_manual_compaction = false;
-  BV_TRY(checked(db_->CompactRange(options, batches_, &low, &high), "can't reclaim dropped batches"));
+  BV_TRY(checked(db_->CompactRange(options, batches_, from, until), "can't reclaim dropped batches"));
   return mostly_garbage(*db_, batches_) ? rewrite_blobs(*db_, batches_) : result<void>{};
+}
+
+std::uint64_t log_db::free_bytes() const {
+  std::uint64_t size_bytes = 0;
+  return env_->GetFreeSpace(folder_, &size_bytes).ok() ? size_bytes : ~std::uint64_t{0};
 }
 
 /// The flush ends the write-ahead log, which may have the old bytes too.

@@ -8,6 +8,7 @@
 
 #include <memory>
 
+#include "storage/compaction/batch_layout.hpp"
 #include "storage/rocks/memtable/memtable.hpp"
 
 namespace bv::storage {
@@ -77,7 +78,8 @@ rocksdb::ColumnFamilyOptions batch_family_options() {
   options.max_write_buffer_number = 3;
   options.compression = rocksdb::kNoCompression;
   options.enable_blob_files = true;
-  options.min_blob_size = 0;
+  // The mark of the data format is smaller. It never expires, so it would keep a whole blob file.
+  options.min_blob_size = layout::header_size + 1;
   options.blob_file_size = 256 * mib;
   // Files of keys are tiny; merging them early buys nothing.
   options.level0_file_num_compaction_trigger = 8;

@@ -7,6 +7,7 @@
 #include "base/threads/inline_turns.hpp"
 #include "base/threads/nonblocking.hpp"
 #include "storage/batch.hpp"
+#include "storage/compaction/ranges.hpp"
 #include "storage/log_rules.hpp"
 
 namespace bv::storage {
@@ -30,10 +31,14 @@ rocks_journal::rocks_journal(std::unique_ptr<log_db> db, std::shared_ptr<folder_
     : lock_(std::move(lock)),
       db_(std::move(db)),
       durable_(options.durable),
+      may_compact_(options.format_max >= 2),
       on_commit_(options.on_commit),
       on_note_(options.on_note),
       listeners_(options.shards),
-      outcome_(options.shards) {
+      outcome_(options.shards),
+      compactor_(
+          *db_, [this](const log_edit& edit, bool sync) { return change([&](log_db& log) { log.apply(edit); }, sync); },
+          options.on_note) {
   for (std::uint16_t i = 0; i < options.shards; ++i) appended_.push_back(db_->bounds(shard_id{i}).last);
   writer_ = std::thread([this] { run_writer(); });
   if (durable_ == durability::os) syncer_ = std::thread([this] { run_syncer(); });
@@ -56,7 +61,7 @@ void rocks_journal::append(shard_id shard, log_index index, shared_bytes data) {
     return;
   }
   auto& appended = appended_[shard.value];
-  BV_ASSERT(failed_ || index == appended.next(), "a batch does not follow the last appended one");
+  BV_ASSERT(failed_ || can_append(appended, index, *data), "a batch does not follow the last appended one");
   appended = index;
   queued_bytes_ += data->size();
   BV_ASSERT(queued_bytes_ <= queued_bytes_max, "more is queued than admission may let in");
@@ -70,14 +75,14 @@ void rocks_journal::append(shard_id shard, log_index index, shared_bytes data) {
   inline_turns::defer_last([this] { wake_writer_.notify_one(); });
 }
 
-result<void> rocks_journal::change(std::function<void(log_db&)> add) {
+result<void> rocks_journal::change(std::function<void(log_db&)> add, bool sync) {
   BV_ASSERT(may_block(), "a thread that may be the writer waits for the writer");
   std::future<result<void>> done;
   {
     const std::lock_guard lock(mutex_);
     if (closing_) return closed();
     if (failed_) return failure(*failed_);
-    changes_.push_back({std::move(add), {}});
+    changes_.push_back({std::move(add), {}, sync});
     done = changes_.back().done.get_future();
     writer_waits_ = false;
   }
@@ -86,6 +91,7 @@ result<void> rocks_journal::change(std::function<void(log_db&)> add) {
 }
 
 result<void> rocks_journal::truncate_suffix(shard_id shard, log_index from) {
+  const auto exclusive = compactor_.exclude();
   auto bounds = db_->bounds(shard);
   {
     const std::lock_guard lock(mutex_);
@@ -99,6 +105,7 @@ result<void> rocks_journal::truncate_suffix(shard_id shard, log_index from) {
   } else {
     bytes data;
     BV_ASSIGN(const auto last, db_->batch_at(shard, log_index{from.value - 1}, data));
+    if (last.index() >= from) return splits_range(shard, from);
     extend(bounds, last);
   }
   BV_TRY(change([=](log_db& db) {
@@ -111,6 +118,7 @@ result<void> rocks_journal::truncate_suffix(shard_id shard, log_index from) {
 }
 
 result<void> rocks_journal::drop_prefix(shard_id shard, log_index through) {
+  const auto exclusive = compactor_.exclude();
   const auto before = db_->bounds(shard);
   const auto limit = droppable_through(before, through);
   if (limit < before.first) return {};
@@ -163,8 +171,10 @@ bool rocks_journal::quiet(shard_id shard) const {
 }
 
 result<void> rocks_journal::repair(shard_id shard, std::vector<log_entry> batches, log_index last) {
+  const auto exclusive = compactor_.exclude();
   const auto before = db_->bounds(shard);
-  BV_ASSERT(last >= before.first && last <= before.last, "a log is repaired beyond its ends");
+  BV_ASSERT(last >= before.first && (last <= before.last || (!batches.empty() && batches.back().index == last)),
+            "a log is repaired beyond its ends");
   {
     const std::lock_guard lock(mutex_);
     BV_ASSERT(appended_.at(shard.value) == before.last, "a log is repaired with appends in flight");
@@ -172,11 +182,11 @@ result<void> rocks_journal::repair(shard_id shard, std::vector<log_entry> batche
   auto bounds = before;
   bounds.last = last;
   bounds = db_->ends_of(shard, bounds, batches);
-  const auto fresh = std::make_shared<const std::vector<log_entry>>(std::move(batches));
-  BV_TRY(change([=](log_db& db) {
+  const auto edit = db_->plan_repair(shard, batches, last);
+  BV_TRY(change([&](log_db& db) {
     db.set_bounds(shard, bounds);
     if (last < before.last) db.erase_from(shard, last.next());
-    for (const auto& one : *fresh) db.put_batch(shard, one.index, one.data);
+    db.apply(edit);
   }));
   const std::lock_guard lock(mutex_);
   appended_[shard.value] = last;
@@ -184,14 +194,11 @@ result<void> rocks_journal::repair(shard_id shard, std::vector<log_entry> batche
 }
 
 result<void> rocks_journal::replace(shard_id shard, std::vector<log_entry> batches) {
-  const auto fresh = std::make_shared<const std::vector<log_entry>>(std::move(batches));
-  return change([=](log_db& db) {
-    const auto now = db.bounds(shard);
-    for (const auto& one : *fresh) {
-      BV_ASSERT(one.index <= now.last, "a batch is replaced that is not there");
-      if (one.index >= now.first) db.put_batch(shard, one.index, one.data);
-    }
-  });
+  return compactor_.replace(shard, std::move(batches));
+}
+
+void rocks_journal::allow_compaction(shard_id shard, log_index through) {
+  if (may_compact_) compactor_.allow(shard, through);
 }
 
 log_bounds rocks_journal::bounds(shard_id shard) const { return db_->bounds(shard); }
@@ -278,6 +285,7 @@ void rocks_journal::close() {
   wake_writer_.notify_one();
   wake_syncer_.notify_one();
   wake_watcher_.notify_one();
+  compactor_.stop();
   writer_.join();
   if (watcher_.joinable()) watcher_.join();
   if (syncer_.joinable()) syncer_.join();

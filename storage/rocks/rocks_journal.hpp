@@ -13,6 +13,7 @@
 #include <utility>
 #include <vector>
 
+#include "storage/rocks/blocks/compactor.hpp"
 #include "storage/rocks/files/folder_lock.hpp"
 #include "storage/rocks/log_db.hpp"
 
@@ -37,6 +38,7 @@ class rocks_journal final : public journal {
   bool quiet(shard_id shard) const override;
   result<void> repair(shard_id shard, std::vector<log_entry> batches, log_index last) override;
   result<void> replace(shard_id shard, std::vector<log_entry> batches) override;
+  void allow_compaction(shard_id shard, log_index through) override;
   result<void> reclaim(shard_id shard) override { return db_->reclaim(shard, db_->bounds(shard).last); }
   result<void> scrub() override { return db_->scrub(); }
   result<hard_state> read_hard_state(shard_id shard) override;
@@ -70,6 +72,7 @@ class rocks_journal final : public journal {
   struct queued_change {
     std::function<void(log_db&)> add;
     std::promise<result<void>> done;
+    bool sync = true;  ///< also with durability "os"
   };
   /// What one turn of the writer deals with.
   struct work {
@@ -79,7 +82,7 @@ class rocks_journal final : public journal {
     bool stop = false;
   };
 
-  result<void> change(std::function<void(log_db&)> add);
+  result<void> change(std::function<void(log_db&)> add, bool sync = true);
   void run_writer();
   void run_syncer();
   work next_work();
@@ -95,6 +98,7 @@ class rocks_journal final : public journal {
   std::shared_ptr<folder_lock> lock_;
   std::unique_ptr<log_db> db_;
   const durability durable_;
+  const bool may_compact_;
   const std::function<void(const commit_stats&)> on_commit_;
   const std::function<void(const std::string&)> on_note_;
 
@@ -118,6 +122,7 @@ class rocks_journal final : public journal {
   duration usual_write_{};          ///< the writer's own: a moving average
   commit_stats stats_;              ///< the writer's own
   std::vector<log_index> outcome_;  ///< the writer's own: by shard, what a commit's listener is told
+  log_compactor compactor_;
   std::thread writer_, syncer_, watcher_;
 };
 

@@ -104,7 +104,7 @@ result<void> rocks_journal::write(const work& todo) {
   for (const auto& [shard, index, data] : todo.batches) db_->put_batch(shard, index, *data);
   for (const auto& change : todo.changes) change.add(*db_);
   for (const auto& [key, offset] : writing_) db_->put_cursor(key.first, shard_id{key.second}, offset);
-  return db_->write(durable_ == durability::fsync || !todo.changes.empty());
+  return db_->write(durable_ == durability::fsync || std::ranges::any_of(todo.changes, &queued_change::sync));
 }
 
 void rocks_journal::commit(work& todo) {
@@ -158,6 +158,7 @@ void rocks_journal::publish(const work& todo) {
     auto bounds = db_->bounds(shard);
     extend(bounds, *batch);
     db_->set_bounds(shard, bounds);
+    compactor_.on_appended(shard, data->size());
     ++stats_.batches;
     stats_.records += batch->record_count();
     size_bytes += data->size();

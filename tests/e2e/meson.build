@@ -107,6 +107,7 @@ foreach name, seconds : {
   endif
 endforeach
 subdir('mqtt')
+subdir('compaction')
 subdir('mistakes')
 subdir('patterns')
 subdir('repairs')

@@ -46,6 +46,7 @@ sim_sources = files(
 scenarios = files('scenarios/cancel_while_paying.toml', 'scenarios/cart_expiry.toml', 'scenarios/carts_end.toml',
   'scenarios/cluster_answer_outlives_asker.toml',
   'scenarios/cluster_bad_moments.toml', 'scenarios/cluster_bit_rot.toml', 'scenarios/cluster_carts_end.toml',
+  'scenarios/cluster_ranges.toml',
   'scenarios/cluster_deposed_leader.toml', 'scenarios/cluster_disk_faults.toml', 'scenarios/cluster_echoes.toml', 'scenarios/cluster_happy_path.toml',
   'scenarios/cluster_late_copies.toml', 'scenarios/cluster_leader_dies_asleep.toml', 'scenarios/cluster_new_goods.toml', 'scenarios/cluster_partitions.toml',
   'scenarios/cluster_quiet_hours.toml', 'scenarios/cluster_sleeping_leader.toml', 'scenarios/cluster_slow_network.toml',

@@ -56,6 +56,9 @@ class paced_journal final : public storage::journal, private storage::journal_li
   result<void> drop_prefix(storage::shard_id shard, storage::log_index through) override;
   /// Takes no time of the world's.
   result<void> replace(storage::shard_id shard, std::vector<storage::log_entry> batches) override;
+  void allow_compaction(storage::shard_id shard, storage::log_index through) override {
+    if (!gone_) behind_->allow_compaction(shard, through);
+  }
   result<void> reclaim(storage::shard_id shard) override { return behind_->reclaim(shard); }
   result<std::vector<storage::log_entry>> read(storage::shard_id shard, storage::log_index from,
                                                std::size_t size_bytes_max) override;

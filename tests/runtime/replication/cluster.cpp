@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "storage/batch.hpp"
+#include "storage/digest/same_batch.hpp"
 
 namespace bv::replication {
 namespace {
@@ -87,7 +88,18 @@ result<void> replica::propose(std::size_t size) {
 bytes replica::durable_at(storage::log_index index) const {
   const auto bounds = store.log->bounds(shard);
   if (index < bounds.first || index > bounds.last) return {};
-  return store.log->read(shard, index, 1)->front().data;
+  const auto data = store.log->read(shard, index, 1)->front().data;
+  if (!storage::batch_reader::open(data)->knows_retention()) return data;
+  const auto& whole = world.committed.at(index);
+  return *storage::is_same_batch(data, whole) ? whole : data;
+}
+
+void replica::expire(std::uint64_t kept_every) {
+  store.log->allow_compaction(shard, committed);
+  auto page = *store.log->read(shard, storage::log_index{1}, std::size_t{1} << 30);
+  std::erase_if(page, [&](const auto& entry) { return entry.index >= committed || entry.index.value % kept_every == 0; });
+  for (auto& entry : page) entry.data = *storage::drop_records(entry.data, [this](const auto&) { return committed; });
+  REQUIRE(store.log->replace(shard, std::move(page)));
 }
 
 void replica::post(std::function<void()> action) {
@@ -323,9 +335,12 @@ void cluster::check_sent(const replica& sender, const message& what) {
     const auto cast = ballots.try_emplace({asks->term, what.sender}, what.sender).first;
     if (cast->second != what.sender) violate("a candidate has voted for another in term " + std::to_string(asks->term));
   }
-  if (const auto* const request = std::get_if<append_request>(&what.body);
-      request && request->committed > request->previous_index + request->entries.size())
-    violate("a message commits more than it vouches for");
+  if (const auto* const request = std::get_if<append_request>(&what.body)) {
+    const auto last = request->entries.empty() ? request->previous_index
+                                               : storage::batch_reader::open(request->entries.back())->index().value;
+    if (request->committed > last) violate("a message commits more than it vouches for");
+    if (last > request->previous_index + request->entries.size()) ++ranges_sent;
+  }
   if (const auto* const answer = std::get_if<append_answer>(&what.body)) {
     durable_term(answer->term);
     if (answer->rejected != 0) return;

@@ -47,7 +47,9 @@ class replica final : public group_host, public transport, public group_listener
   [[nodiscard]] bool leads() const { return serving && up(); }
   /// Proposes a batch with `size` bytes of payload. Acknowledged when committed under the same leadership.
   result<void> propose(std::size_t size = 20);
-  /// The durable bytes at an index; empty if there are none.
+  /// Drops the records of the committed batches, except those of each `kept_every`th one.
+  void expire(std::uint64_t kept_every);
+  /// The durable bytes at an index, as they were before they expired; empty if there are none.
   [[nodiscard]] bytes durable_at(storage::log_index index) const;
   [[nodiscard]] storage::log_index durable_last() const { return store.log->bounds(storage::shard_id{}).last; }
 
@@ -140,7 +142,7 @@ class cluster {
   std::map<std::uint64_t, server_id> leaders;                                ///< by term
   std::map<std::pair<std::uint64_t, std::uint64_t>, std::uint64_t> ballots;  ///< by term and voter
   std::vector<std::string> violations;
-  std::uint64_t acknowledged = 0, messages = 0, reads = 0, appended_bytes = 0;
+  std::uint64_t acknowledged = 0, messages = 0, reads = 0, appended_bytes = 0, ranges_sent = 0;
   /// Sees every message that is sent; false loses it.
   std::function<bool(const message&)> passes;
 

@@ -1,6 +1,7 @@
 // covers: runtime/replication/libraft/libraft_consensus.cpp
 // covers: runtime/replication/libraft/libraft_io.cpp
 // covers: runtime/replication/libraft/libraft_convert.cpp
+// covers: runtime/replication/raft_group_ranges.cpp
 #include <doctest/doctest.h>
 
 #include <cstdlib>
@@ -27,6 +28,15 @@ class storm {
   }
 
   void blow(duration lasts) { world_.run_for(lasts); }
+
+  /// From now on, servers expire their committed batches at different times, and keep different ones.
+  void expire_batches() {
+    world_.time.after(std::chrono::milliseconds(10 + lots_.below(100)), [this] {
+      if (over_) return;
+      if (auto& who = any(); who.up()) who.expire(std::uint64_t{4} << (2 * lots_.below(5)));
+      expire_batches();
+    });
+  }
 
   /// All that was broken is whole again; the group must come to rest, with nothing lost.
   void end() {
@@ -194,6 +204,28 @@ TEST_CASE("faults: a seed is one run, however often it is run") {
     committed = bad.world().committed;
   }
   CHECK(committed.size() > 100);
+}
+
+TEST_CASE("faults: servers that expire batches at different times agree on the log and its digest") {
+  std::uint64_t ranges = 0;
+  const auto begin = number_of("BV_SEED", 30'001), count = number_of("BV_SEEDS", seeds_each / 2);
+  for (auto seed = begin; seed < begin + count; ++seed) {
+    CAPTURE(seed);
+    storm bad(seed, 3, seed % 2 * 2);
+    bad.expire_batches();
+    bad.blow(4s);
+    bad.end();
+    auto& world = bad.world();
+    ranges += world.ranges_sent;
+    std::uint64_t digest = 0;
+    for (const auto& [index, data] : world.committed) {
+      digest += storage::fingerprint_of(*storage::batch_reader::open(data));
+      for (const auto& server : world.servers)
+        if (const auto point = server->group->digest().at(index); point && point->digest != 0 && index <= server->committed)
+          REQUIRE(point->digest == digest);
+    }
+  }
+  CHECK(ranges > count);
 }
 
 TEST_CASE("faults: three servers lose nothing and agree in the end") { weather(3, 0, 1); }

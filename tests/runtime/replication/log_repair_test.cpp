@@ -8,6 +8,7 @@
 #include <optional>
 
 #include "storage/batch.hpp"
+#include "storage/compaction/ranges.hpp"
 #include "storage/memory_store.hpp"
 
 namespace bv::replication {
@@ -21,6 +22,13 @@ bytes batch_of(std::uint64_t index, std::uint64_t term, std::string_view what) {
   storage::batch_builder builder(log_index{index}, storage::event_offset{index});
   builder.add({.entity = "default/cart/a", .version = index}, std::vector<storage::event_view>{{1, what}});
   return std::move(builder).finish(storage::term_number{term}, timestamp{});
+}
+
+bytes range_of(std::uint64_t from, std::uint64_t through) {
+  std::vector<storage::log_entry> expired;
+  for (auto i = from; i <= through; ++i)
+    expired.push_back({log_index{i}, *storage::drop_records(batch_of(i, 1, "mine"), [](const auto&) { return log_index{99}; })});
+  return storage::merge_expired(expired, 0, log_index{through}).front().data;
 }
 
 /// A server whose log has rotted, and whose others answer what a test says.
@@ -108,6 +116,32 @@ TEST_CASE("log repair: holes in what is committed are filled with the very batch
   CHECK(**one.outcome == 3);
   for (std::uint64_t i = 1; i <= 10; ++i) CHECK(one.at(i) == batch_of(i, 1, "mine"));
   CHECK(*one.store.log->read_hard_state(corrupt_shard) == hard);
+}
+
+TEST_CASE("log repair: a range record fills all holes that it covers") {
+  patient one(10, 8);
+  for (const std::uint64_t index : {3, 5}) one.corruption(index);
+  one.run();
+  std::uint64_t through = 6;
+  SUBCASE("within what is committed") {}
+  SUBCASE("beyond the end of the log") { through = 14; }
+  one.repair->receive({.from = 3, .entries = {range_of(2, through)}, .committed = 20, .last = 20, .term = 1});
+  REQUIRE(one.outcome);
+  CHECK(one.at(1) == batch_of(1, 1, "mine"));
+  CHECK(one.at(5) == range_of(2, through));
+  CHECK(one.last() == log_index{std::max<std::uint64_t>(through, 10)});
+}
+
+TEST_CASE("log repair: a corrupt range record is fetched whole, and a peer sends the one that covers a request") {
+  patient one(10, 8);
+  REQUIRE(one.store.log->repair(corrupt_shard, {{log_index{7}, range_of(2, 7)}}, log_index{10}));
+  CHECK(answer_repair(*one.store.log, corrupt_shard, {3, 4}, {.committed = 8}).entries == std::vector{range_of(2, 7)});
+  one.corruption(4);
+  one.run();
+  CHECK(one.asked() == mend_request{2, 7});
+  one.repair->receive(one.answer(2, 7, 9));
+  REQUIRE(one.outcome);
+  for (std::uint64_t i = 1; i <= 10; ++i) CHECK(one.at(i) == batch_of(i, 1, "mine"));
 }
 
 TEST_CASE("log repair: it asks one server after the other, and says that it waits") {

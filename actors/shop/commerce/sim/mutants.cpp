@@ -95,6 +95,8 @@ std::vector<mutant_hint> shop_mutant_hints() {
       {"conflicting-tail-kept", {"cluster_partitions", "leader_crashes", "cluster_storm"}},
       {"unverified-tail-reported", {"cluster_partitions", "leader_crashes", "cluster_storm"}},
       {"feed-leaves-an-entry-out", {"members_change", "cluster_disk_faults", "leader_crashes", "cluster_storm"}},
+      {"range-keeps-conflict", {"cluster_ranges"}},
+      {"range-loses-digest", {"carts_end"}},
       {"committed-cursor-ahead", {"leader_crashes", "cluster_storm"}},
       {"corrupt-log-cut-off", {"cluster_bit_rot"}},
       {"leaders-end-slept-through", {"cluster_leader_dies_asleep"}},

@@ -59,6 +59,7 @@ struct storage_settings {
   storage::durability durability = storage::durability::fsync;
   std::string encryption_key_file;  ///< empty: the data folder is in the clear
   std::chrono::milliseconds scrub_interval{60'000};
+  unsigned format = storage::data_format;  ///< the newest one that the node writes
 };
 
 struct log_settings {

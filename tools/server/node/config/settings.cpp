@@ -183,6 +183,7 @@ config::table storage_table() {
       .key("durability",
            config::choice<durability>("\"fsync\" or \"os\"", {{"fsync", durability::fsync}, {"os", durability::os}}),
            &storage_settings::durability)
+      .key("format", integer(1, storage::data_format), &storage_settings::format)
       .key("scrub_interval_ms", span<milliseconds>(100, 86'400'000), &storage_settings::scrub_interval)
       .key("encryption_key_file", config::file(), &storage_settings::encryption_key_file);
 }

@@ -53,7 +53,8 @@ result<storage::store_options> checked_store_options(const node_config& config) 
                                  .shards = config.cluster.shards,
                                  .durable = config.storage.durability,
                                  .catches_up = !config.cluster.wanted(),
-                                 .opens_corrupt = config.cluster.wanted()};
+                                 .opens_corrupt = config.cluster.wanted(),
+                                 .format_max = config.storage.format};
   BV_ASSIGN(options.cipher, storage::file_cipher::read_keys(config.storage.encryption_key_file));
   storage::directory_opener opener{.has_region = config.of<region_settings>().wanted()};
   if (config.cluster.wanted()) opener.member = configured_member(config);

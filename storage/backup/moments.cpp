@@ -6,7 +6,9 @@ result<std::optional<timestamp>> first_written(log_db& log, shard_id shard, log_
   bytes data;
   for (auto at = from; at <= through; at = at.next()) {
     BV_ASSIGN(const auto batch, log.batch_at(shard, at, data));
-    if (!batch.is_control()) return std::optional(batch.range().first_written_at);
+    // Of the later batches of a range record, only this bound is known.
+    const duration later{at > batch.first_index() ? 1 : 0};
+    if (!batch.is_control()) return std::optional(batch.range().first_written_at + later);
   }
   return std::optional<timestamp>();
 }

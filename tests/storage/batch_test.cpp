@@ -265,7 +265,7 @@ TEST_CASE("batch: damage is named with its byte") {
 
 TEST_CASE("batch: a format of the future is refused as such") {
   auto data = sample();
-  data[4] = 4;
+  data[4] = 5;
   const auto reader = batch_reader::open(data);
   REQUIRE_FALSE(reader);
   CHECK(reader.error().code == "journal_format_unknown");

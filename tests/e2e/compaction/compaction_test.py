@@ -1,4 +1,5 @@
 """Data format 2 on real nodes: the conversion and expiry under kills, and copies of a log with range records."""
+import json
 import random
 import shutil
 import unittest
@@ -9,7 +10,7 @@ from bv_node import IS_SHORT, Node, earlier_binary, eventually, long_only, pause
 from carts import get_cart
 from cluster import Cluster
 from regions import Regions
-from writers import EXPIRING, Writers, admin_json, has_blocks, has_expired
+from writers import EXPIRING, Writers, admin_json, has_blocks, has_expired, run_admin
 
 KILLS = 5 if IS_SHORT else 100
 KILLS_PER_CONVERSION = 5
@@ -65,8 +66,7 @@ class compaction_test(unittest.TestCase):
         cluster.revive("c")
         new = cluster.nodes["d"] = cluster.newcomer("d")
         new.spawn()
-        eventually("d waits to join", lambda: "bv admin join" in new.log)
-        eventually("the cluster knows of d", lambda: "d" in [one["name"] for one in first.request("GET", "/api/cluster").json["waiting"]])
+        eventually("d waits to join", lambda: json.loads(run_admin(first, "nodes").stdout)["waiting"])
         admin_json(first, "join", "d")
         new.wait_until_ready()
         for node in (returning, new):

@@ -22,9 +22,13 @@ def has_blocks(node):
     return any(BLOCK_MAGIC in content(path) for path in (node.folder / "data" / "log").iterdir())
 
 
+def run_admin(node, *arguments):
+    words = [binary(), "admin", "--data-dir", node.folder / "data", *arguments, "--json"]
+    return subprocess.run(words, capture_output=True, text=True, timeout=300)
+
+
 def admin_json(node, *arguments):
-    done = subprocess.run([binary(), "admin", "--data-dir", node.folder / "data", *arguments, "--json"],
-                          capture_output=True, text=True, timeout=300)
+    done = run_admin(node, *arguments)
     assert done.returncode == 0, done.stdout + done.stderr
     return json.loads(done.stdout)
 
@@ -47,9 +51,11 @@ class Writers:
 
     def create_product(self, client):
         name, text = secrets.token_hex(8), " ".join(secrets.token_hex(4) for _ in range(400))
-        body = {"sku": name, "name": name, "description": text}
-        if client.request("POST", f"/api/actors/product/{name}/create", body, "staff").ok:
-            self.products[name] = text
+        path = f"/api/actors/product/{name}/create"
+        body = {"sku": name, "name": name, "description": text, "price": {"minor": 100, "currency": "USD"}}
+        answer = eventually("the product is decided", lambda: (sent := client.request("POST", path, body, "staff", name)).status < 500 and sent)
+        assert answer.ok, answer.body
+        self.products[name] = text
 
     def write(self, node, products, items, cart="ann"):
         with node.connect() as connection:

@@ -97,7 +97,8 @@ bytes replica::durable_at(storage::log_index index) const {
 void replica::expire(std::uint64_t kept_every) {
   store.log->allow_compaction(shard, committed);
   auto page = *store.log->read(shard, storage::log_index{1}, std::size_t{1} << 30);
-  std::erase_if(page, [&](const auto& entry) { return entry.index >= committed || entry.index.value % kept_every == 0; });
+  std::erase_if(page,
+                [&](const auto& entry) { return entry.index >= committed || entry.index.value % kept_every == 0; });
   for (auto& entry : page) entry.data = *storage::drop_records(entry.data, [this](const auto&) { return committed; });
   REQUIRE(store.log->replace(shard, std::move(page)));
 }

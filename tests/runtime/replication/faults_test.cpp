@@ -221,7 +221,8 @@ TEST_CASE("faults: servers that expire batches at different times agree on the l
     for (const auto& [index, data] : world.committed) {
       digest += storage::fingerprint_of(*storage::batch_reader::open(data));
       for (const auto& server : world.servers)
-        if (const auto point = server->group->digest().at(index); point && point->digest != 0 && index <= server->committed)
+        if (const auto point = server->group->digest().at(index);
+            point && point->digest != 0 && index <= server->committed)
           REQUIRE(point->digest == digest);
     }
   }

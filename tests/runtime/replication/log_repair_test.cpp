@@ -27,7 +27,8 @@ bytes batch_of(std::uint64_t index, std::uint64_t term, std::string_view what) {
 bytes range_of(std::uint64_t from, std::uint64_t through) {
   std::vector<storage::log_entry> expired;
   for (auto i = from; i <= through; ++i)
-    expired.push_back({log_index{i}, *storage::drop_records(batch_of(i, 1, "mine"), [](const auto&) { return log_index{99}; })});
+    expired.push_back(
+        {log_index{i}, *storage::drop_records(batch_of(i, 1, "mine"), [](const auto&) { return log_index{99}; })});
   return storage::merge_expired(expired, 0, log_index{through}).front().data;
 }
 

@@ -145,7 +145,8 @@ TEST_CASE("restore: a point within a range record is rejected, and not moved to 
   REQUIRE(n.now.log->replace(node::shard, reduced));
   REQUIRE(n.whole(node::shard).size() == 7);
   n.must_back_up();
-  for (const auto moment : {3, 4, 6}) CHECK(plan_restore(n.target, {.until = timestamp{moment}}).error().code == "events_dropped");
+  for (const auto moment : {3, 4, 6})
+    CHECK(plan_restore(n.target, {.until = timestamp{moment}}).error().code == "events_dropped");
   restore_options how;
   how.through = {event_offset{0}, fourth, event_offset{0}, event_offset{0}};
   CHECK(plan_restore(n.target, how).error().code == "events_dropped");

@@ -11,7 +11,7 @@ std::vector<log_entry> entries_with(const std::vector<std::string>& payloads) {
   std::vector<log_entry> entries;
   for (const auto& payload : payloads) {
     const log_index index{entries.size() + 1};
-    entries.push_back({index, make_batch(index, event_offset{index.value}, {{"default/cart/c", 1, {}, {payload}}})});
+    entries.push_back({index, make_batch(index, event_offset{index.value}, {{"default/cart/c", index.value, {}, {payload}}})});
   }
   return entries;
 }
@@ -44,7 +44,8 @@ TEST_CASE("block: a random trace ID takes about half a byte per digit") {
     with_ids.push_back("00-" + to_hex(hash128_value{random(), random()}) + "-00");
     without_ids.push_back("00-" + std::string(32, 'z') + "-00");
   }
-  const auto added = compress_block(entries_with(with_ids), 0).size() - compress_block(entries_with(without_ids), 0).size();
+  const auto added =
+      compress_block(entries_with(with_ids), 0).size() - compress_block(entries_with(without_ids), 0).size();
   CHECK(added <= with_ids.size() * 17);
 }
 

@@ -130,7 +130,7 @@ result<log_mirror::checked_page> log_mirror::check_page(const std::vector<shared
     page.next_offset = batch.next_offset();
     BV_ASSIGN(const auto states, replacing_states_end(batch));
     if (states.value == 0) continue;
-    ++page.reduced;
+    page.reduced += batch.index().value - first.value + 1;
     const auto before = page.dropped.value_or(dropped_range{first, states});
     page.dropped = {before.first, std::max(before.states, states)};
   }

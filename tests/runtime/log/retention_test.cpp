@@ -221,9 +221,8 @@ TEST_CASE("retention: a log in which only some of the records are dropped says t
     runtime::random_source lots(seed);
     auto mixed = less;
     for (std::uint16_t i = 0; i < log_count; ++i) {
-      REQUIRE(whole[i].size() == less[i].size());
-      for (std::size_t at = 0; at < mixed[i].size(); ++at)
-        if (lots.below(2) == 0) mixed[i][at] = whole[i][at];
+      REQUIRE(whole[i].size() == (less[i].empty() ? 0 : less[i].back().index.value));
+      mixed[i] = mixed_log(whole[i], less[i], lots);
     }
     storage::memory_disk copy(log_count);
     fill(copy, mixed);

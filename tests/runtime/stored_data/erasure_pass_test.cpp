@@ -244,8 +244,7 @@ TEST_CASE("erasure: any mix of original and reduced batches gives the same rows,
   for (int round = 0; round < 8; ++round) {
     auto mixed = reduced;
     for (std::size_t shard = 0; shard < original.size(); ++shard)
-      for (std::size_t i = 0; i < original[shard].size(); ++i)
-        if (random.below(2) == 0) mixed[shard][i] = original[shard][i];
+      mixed[shard] = mixed_log(original[shard], reduced[shard], random);
     storage::memory_disk disk(node_world::shard_count);
     write_logs(disk, mixed);
     purse_world world(disk);

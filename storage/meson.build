@@ -7,6 +7,7 @@ storage_lib = static_library('storage',
   'backup/restore_point.cpp',
   'backup/causes.cpp', 'backup/cursors.cpp', 'backup/epoch.cpp', 'digest/log_digest.cpp', 'digest/same_batch.cpp',
   'encryption/reencrypt.cpp',
+  'archive/capture.cpp', 'archive/chain.cpp', 'archive/chain_reader.cpp', 'archive/segment.cpp',
   'backup/pace.cpp', 'backup/restore.cpp', 'backup/verify.cpp', 'backup/walk.cpp',
   'rocks/background_watch.cpp', 'rocks/derived_db.cpp', 'rocks/live_files.cpp', 'rocks/log_db.cpp', 'scan/scan_log.cpp', 'rocks/log_db_corruption.cpp', 'rocks/log_db_write.cpp',
   'rocks/options.cpp', 'rocks/rocks_derived.cpp', 'rocks/rocks_journal.cpp', 'rocks/rocks_journal_writer.cpp',
@@ -15,7 +16,7 @@ storage_lib = static_library('storage',
   'rocks/files/crc32c.cpp', 'rocks/files/data_folder.cpp', 'rocks/files/encrypted_files.cpp', 'rocks/files/file_system.cpp',
   'rocks/files/folder_lock.cpp', 'rocks/files/prewritten_wal.cpp', 'rocks/files/wal.cpp', 'rocks/memtable/memtable.cpp',
   include_directories: root_inc,
-  dependencies: [schema_dep, rocksdb_dep, openssl_dep, xxhash_dep, threads_dep])
+  dependencies: [schema_dep, rocksdb_dep, openssl_dep, xxhash_dep, zstd_dep, threads_dep])
 
 storage_dep = declare_dependency(
   link_with: storage_lib,

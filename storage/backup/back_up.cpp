@@ -94,12 +94,16 @@ class backup {
     how.cipher = log_.access_to_files().cipher;
     BV_ASSIGN(const auto copied, log_db::open_to_read(how));
     at_.begin("check", size_of(made_));
+    made_.chain = chain_anchor{{}, how.cipher != nullptr};
     dropped_records dropped;
     std::vector<restored_shard> ends;
     for (std::uint16_t i = 0; i < shards; ++i) {
       const auto through = options_.through.empty() ? copied->bounds(shard_id{i}).last : options_.through.at(i);
-      BV_ASSIGN(const auto extent, walk_shard(*copied, shard_id{i}, through, at_,
-                                              [&](const batch_reader& batch) { dropped.see(shard_id{i}, batch); }));
+      auto& stamp = made_.chain->stamps.emplace_back();
+      BV_ASSIGN(const auto extent, walk_shard(*copied, shard_id{i}, through, at_, [&](const batch_reader& batch) {
+                  dropped.see(shard_id{i}, batch);
+                  if (!batch.is_control()) stamp = batch.written_at();
+                }));
       if (options_.cut && extent.last < options_.cut->last.at(i)) return missing_batch(shard_id{i}, extent.last.next());
       ends.push_back({extent.last, extent.last_offset, extent.last_term});
       made_.shards.push_back(extent);
@@ -111,10 +115,9 @@ class backup {
   }
 
   result<void> add_what_lies_beside() {
-    for (const auto& file : options_.beside) {
+    for (const auto& file : options_.beside)
       BV_TRY(write_file(folder_ + "/" + file.name, file.content, options_.task.seam));
-      made_.beside.push_back({file.name, file.content.size(), hash128(file.content)});
-    }
+    made_.beside = summaries_of(options_.beside);
     return {};
   }
 
@@ -149,6 +152,21 @@ result<void> prepare(const std::string& folder, bool& made) {
 }
 
 }  // namespace
+
+std::vector<backup_file> summaries_of(const std::vector<small_file>& files) {
+  std::vector<backup_file> summaries;
+  for (const auto& file : files) summaries.push_back({file.name, file.content.size(), hash128(file.content)});
+  return summaries;
+}
+
+result<void> check_outside_data_dir(const std::string& folder, const std::string& data_dir) {
+  std::error_code code;
+  const auto inner = fs::weakly_canonical(folder, code), outer = fs::weakly_canonical(data_dir, code);
+  const auto [end, unused] = std::mismatch(outer.begin(), outer.end(), inner.begin(), inner.end());
+  if (end != outer.end()) return {};
+  return failure(error_kind::invalid, "backup_inside_data_dir",
+                 "the backup directory must be outside the data directory", folder);
+}
 
 result<backup_manifest> back_up(const store& running, const std::string& folder, const backup_options& options) {
   auto* const journal = dynamic_cast<rocks_journal*>(running.log.get());

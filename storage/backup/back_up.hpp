@@ -15,6 +15,9 @@ struct small_file {
   bytes content;
 };
 
+/// As a manifest lists them.
+std::vector<backup_file> summaries_of(const std::vector<small_file>& files);
+
 struct backup_options {
   timestamp created_at;  ///< noted in the manifest
   std::string program;   ///< likewise
@@ -37,5 +40,8 @@ struct backup_options {
 /// `backup_unsupported` (the store has no files), `beginning_dropped` (retention took what a restore would need),
 /// `events_dropped` (retention overtook the backup), `journal_corrupt`, `cancelled`, `disk_full`, `disk_failed`.
 result<backup_manifest> back_up(const store& running, const std::string& folder, const backup_options& options);
+
+/// Error `backup_inside_data_dir` (kind invalid): such a backup would be lost with the data.
+result<void> check_outside_data_dir(const std::string& folder, const std::string& data_dir);
 
 }  // namespace bv::storage

@@ -49,11 +49,6 @@ bool is_file_name(std::string_view name) {
   return name.starts_with("log/") && name.size() > 4 && name[4] != '.' && name.find('/', 4) == name.npos;
 }
 
-/// Of a file beside the log, likewise.
-bool is_name_beside(std::string_view name) {
-  return !name.empty() && name[0] != '.' && name.find('/') == name.npos && name != "log" && name != manifest_name;
-}
-
 void put_files(std::string& out, const std::vector<backup_file>& files) {
   out += '[';
   for (const auto& file : files) {
@@ -77,6 +72,15 @@ void put_cut(std::string& out, const backup_cut& cut) {
     put(out += &cursor == &cut.cursors.front() ? "\n  {" : ",\n  {", "subscription", cursor.subscription);
     put(out += ',', "shard", cursor.shard.value);
     put(out += ',', "offset", cursor.offset.value);
+    out += '}';
+  }
+  out += "]}";
+}
+
+void put_anchor(std::string& out, const chain_anchor& anchor) {
+  out += anchor.is_encrypted ? R"({"encrypted":true,"shards":[)" : R"({"encrypted":false,"shards":[)";
+  for (std::size_t i = 0; i < anchor.stamps.size(); ++i) {
+    put(out += i == 0 ? "{" : ",{", "stamp", std::to_string(anchor.stamps[i].ns));
     out += '}';
   }
   out += "]}";
@@ -146,6 +150,16 @@ backup_cut read_cut(const members& json, const std::vector<shard_extent>& shards
   return cut;
 }
 
+chain_anchor read_anchor(const members& json, std::size_t shard_count) {
+  chain_anchor anchor{{}, json.truth("encrypted")};
+  json.each("shards", [&](const members& shard) {
+    const auto digits = shard.text("stamp");  // many JSON tools would round a number of this size
+    std::from_chars(digits.data(), digits.data() + digits.size(), anchor.stamps.emplace_back().ns);
+  });
+  if (anchor.stamps.size() != shard_count) json.ok = false;
+  return anchor;
+}
+
 }  // namespace
 
 bool backup_manifest::is_consistent_cut() const {
@@ -167,6 +181,7 @@ std::string to_json(const backup_manifest& of) {
   if (of.cut) put_cut(out += ",\n \"cut\":", *of.cut);
   if (!of.region.empty()) put(out += ",\n ", "region", of.region);
   if (of.epoch != 0) put(out += ",\n ", "epoch", of.epoch);
+  if (of.chain) put_anchor(out += ",\n \"chain\":", *of.chain);
   out += end_of(out);
   return out;
 }
@@ -208,6 +223,7 @@ result<backup_manifest> parse_manifest(std::string_view text) {
   if (const auto* cut = root.look("cut")) read.cut = read_cut({*cut, ok}, read.shards);
   if (root.look("region")) read.region = root.text("region");
   if (root.look("epoch")) read.epoch = root.number("epoch");
+  if (const auto* anchor = root.look("chain")) read.chain = read_anchor({*anchor, ok}, read.shards.size());
   if (!ok || !created || read.shards.empty() || read.shards.size() > 0xffff)
     return damaged("the manifest lacks a required field");
   return read;
@@ -221,6 +237,10 @@ result<backup_manifest> read_manifest(const std::string& folder) {
                    "the directory has no manifest.json: it is not a backup, or the backup did not finish", folder);
   BV_ASSIGN(const auto text, read_small_file(path, manifest_size_max));
   return parse_manifest(text);
+}
+
+bool is_name_beside(std::string_view name) {
+  return !name.empty() && name[0] != '.' && name.find('/') == name.npos && name != "log" && name != manifest_name;
 }
 
 std::uint64_t size_of(const backup_manifest& of) {

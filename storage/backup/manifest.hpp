@@ -39,6 +39,13 @@ struct backup_cut {
   friend bool operator==(const backup_cut&, const backup_cut&) = default;
 };
 
+/// What a node compares with its own log before it continues a backup with segments (storage/archive).
+struct chain_anchor {
+  std::vector<timestamp> stamps;  ///< by shard: of the last batch that has one
+  bool is_encrypted = false;
+  friend bool operator==(const chain_anchor&, const chain_anchor&) = default;
+};
+
 /// What a backup says of itself, in `manifest.json`, which is written last: a folder without it is no backup. It may
 /// have batches beyond `shards`; a restore cuts there.
 struct backup_manifest {
@@ -53,6 +60,7 @@ struct backup_manifest {
   std::optional<backup_cut> cut;
   std::string region = {};  ///< of the node; empty without regions
   std::uint64_t epoch = 0;  ///< of the node, which may not have written a batch in it yet; 0 from older versions
+  std::optional<chain_anchor> chain = {};  ///< nothing from older versions
   /// Whether the way it was made rules out effects without causes.
   [[nodiscard]] bool is_consistent_cut() const;
   friend bool operator==(const backup_manifest&, const backup_manifest&) = default;
@@ -69,6 +77,9 @@ result<backup_manifest> parse_manifest(std::string_view text);
 
 /// Reads that of a backup's folder. Errors: as parse_manifest's; `not_a_backup` (kind not_found) if there is none.
 result<backup_manifest> read_manifest(const std::string& folder);
+
+/// Whether a file beside the log may have this name, which becomes a path that a restore writes to.
+bool is_name_beside(std::string_view name);
 
 /// All bytes of the files.
 std::uint64_t size_of(const backup_manifest& of);

@@ -93,6 +93,7 @@ result<void> check_target(const fs::path& data_dir) {
 
 result<void> copy_files(const std::string& backup, const backup_manifest& of, const std::string& to,
                         const backup_task& task) {
+  BV_TRY(make_folder(to + "/log"));
   pace at(task);
   at.begin("copy", size_of(of));
   for (const auto* files : {&of.files, &of.beside})
@@ -119,21 +120,28 @@ result<void> cut_shards(log_db& log, const restore_plan& plan, timestamp now) {
   return {};
 }
 
-result<void> cut_cursors(log_db& log, const restore_plan& plan) {
-  const auto& cut = plan.backup.cut;
+result<void> cut_cursors(log_db& log, const restore_plan& plan, backup_extension* extension) {
+  const auto& backup = extension ? extension->base() : plan.backup;  // the log has its cursors
+  const auto& cut = backup.cut;
   BV_ASSIGN(auto dropped_from, first_beyond(log, plan.shards));
-  if (plan.backup.replicated) {
+  if (backup.replicated) {
     // A node of a cluster may hear of a cursor before it has the batches with the effects.
-    const auto end = cut ? cut->time + duration{1} : plan.backup.created_at;
+    const auto end = cut ? cut->time + duration{1} : backup.created_at;
     dropped_from = std::min(dropped_from.value_or(end), end);
   }
   BV_ASSIGN(auto cursors, log.cursors([&](auto name) { return affects_restore(name, dropped_from); }));
   const bool has_whole_cut =
       cut && std::ranges::equal(cut->last, plan.shards, std::less_equal{}, {}, &restored_shard::last);
-  const auto confirmed = has_whole_cut ? cut->cursors : std::vector<stored_cursor>{};
+  std::vector<stored_cursor> confirmed;
+  if (extension) {
+    BV_ASSIGN(confirmed, extension->confirmed_cursors(log, plan.shards));
+  }
+  if (confirmed.empty() && has_whole_cut) confirmed = cut->cursors;
   auto limits = plan.shards;
+  // Cursors that count batches describe the backup's files, not what an extension has put in their place.
+  for (std::size_t i = 0; i < limits.size(); ++i) limits[i].last = std::min(limits[i].last, backup.shards[i].last);
   if (dropped_from && confirmed.empty() &&
-      !((cut || !plan.backup.replicated) && cursor_history_covers(cursors, *dropped_from))) {
+      !((cut || !backup.replicated) && cursor_history_covers(cursors, *dropped_from))) {
     auto earlier = plan.shards;
     BV_TRY(cut_before(log, earlier, *dropped_from - subscriptions_set_back));
     for (std::size_t i = 0; i < limits.size(); ++i) limits[i].last_offset = earlier[i].last_offset;
@@ -153,7 +161,7 @@ result<void> cut_log(const std::string& folder, const restore_plan& plan, const 
   {
     BV_ASSIGN(const auto log, log_db::open(how));
     log->begin();
-    BV_TRY(cut_cursors(*log, plan));
+    BV_TRY(cut_cursors(*log, plan, options.extension.get()));
     BV_TRY(cut_shards(*log, plan, options.now));
     BV_TRY(log->write(true));
     BV_TRY(log->flush());
@@ -243,6 +251,51 @@ result<void> clear(const std::string& folder, const backup_manifest& of) {
   return {};
 }
 
+/// With an extension, it builds the extended log in the folder `copy`. Only a plan for the whole log needs none.
+result<restore_plan> make_plan(const std::string& backup, const restore_options& options, const std::string& copy) {
+  const auto& extension = options.extension;
+  std::optional<restore_point_finder> point;
+  if (options.through || options.until) {
+    BV_ASSIGN(const auto manifest, extension ? result<backup_manifest>(extension->extended()) : read_manifest(backup));
+    if (options.through) BV_TRY(check_through(manifest, *options.through));
+    if (options.until) BV_TRY(check_until(manifest, *options.until));
+    if (!options.through) point.emplace(*options.until, manifest.created_at);
+  }
+  cutter cuts(options);
+  restore_plan plan;
+  dropped_records dropped;
+  bool has_epoch = options.through_epoch == 0;
+  const batch_watcher see = [&](shard_id shard, const batch_reader& batch) {
+    cuts.see(shard, batch);
+    if (point && !batch.is_control()) point->add(shard, batch.written_at(), wall_time_of(batch));
+    dropped.see(shard, batch);
+    has_epoch = has_epoch || epoch_of(batch.term()) == options.through_epoch;
+  };
+  BV_ASSIGN(plan.backup, verify_backup(backup, options.task, see));
+  if (extension) {
+    if (!copy.empty()) BV_TRY(copy_files(backup, plan.backup, copy, options.task));
+    BV_TRY(extension->apply(copy, options.task, see));
+    plan.backup = extension->extended();
+  }
+  if (!has_epoch) return failure(foreign_epoch(options.through_epoch));
+  plan.shards = cuts.shards(plan.backup);
+  if (extension && copy.empty() && plan.backup.is_consistent_cut())
+    return dropped.check(plan.shards).map([&] { return plan; });
+  store_options how;
+  how.folder = copy.empty() ? backup : copy;
+  how.shards = static_cast<std::uint16_t>(plan.shards.size());
+  how.cipher = options.task.cipher;
+  BV_ASSIGN(const auto log, log_db::open_to_read(how));
+  if (point) BV_TRY(correct_for_clock(*log, plan, options, *point));
+  BV_TRY(make_consistent(*log, plan, options));
+  BV_TRY(dropped.check(plan.shards));
+  if (options.until && plan.events() == 0 && plan.events_left_out() > 0)
+    return failure(
+        error_kind::invalid, "before_backup",
+        "all events of the backup are later than " + to_rfc3339(*options.until) + ": nothing would be restored");
+  return plan;
+}
+
 }  // namespace
 
 std::uint64_t restore_plan::events() const {
@@ -259,38 +312,7 @@ std::uint64_t restore_plan::events_left_out() const {
 }
 
 result<restore_plan> plan_restore(const std::string& backup, const restore_options& options) {
-  std::optional<restore_point_finder> point;
-  if (options.through || options.until) {
-    BV_ASSIGN(const auto manifest, read_manifest(backup));
-    if (options.through) BV_TRY(check_through(manifest, *options.through));
-    if (options.until) BV_TRY(check_until(manifest, *options.until));
-    if (!options.through) point.emplace(*options.until, manifest.created_at);
-  }
-  cutter cuts(options);
-  restore_plan plan;
-  dropped_records dropped;
-  bool has_epoch = options.through_epoch == 0;
-  BV_ASSIGN(plan.backup, verify_backup(backup, options.task, [&](shard_id shard, const batch_reader& batch) {
-              cuts.see(shard, batch);
-              if (point && !batch.is_control()) point->add(shard, batch.written_at(), wall_time_of(batch));
-              dropped.see(shard, batch);
-              has_epoch = has_epoch || epoch_of(batch.term()) == options.through_epoch;
-            }));
-  if (!has_epoch) return failure(foreign_epoch(options.through_epoch));
-  plan.shards = cuts.shards(plan.backup);
-  store_options how;
-  how.folder = backup;
-  how.shards = static_cast<std::uint16_t>(plan.shards.size());
-  how.cipher = options.task.cipher;
-  BV_ASSIGN(const auto log, log_db::open_to_read(how));
-  if (point) BV_TRY(correct_for_clock(*log, plan, options, *point));
-  BV_TRY(make_consistent(*log, plan, options));
-  BV_TRY(dropped.check(plan.shards));
-  if (options.until && plan.events() == 0 && plan.events_left_out() > 0)
-    return failure(
-        error_kind::invalid, "before_backup",
-        "all events of the backup are later than " + to_rfc3339(*options.until) + ": nothing would be restored");
-  return plan;
+  return make_plan(backup, options, options.extension && (options.until || options.through) ? options.work_folder : "");
 }
 
 result<std::string> restore_target(const std::string& data_dir) {
@@ -303,12 +325,20 @@ result<std::string> restore_target(const std::string& data_dir) {
 
 result<restore_plan> restore(const std::string& backup, const std::string& data_dir, const restore_options& options) {
   BV_ASSIGN(const auto target, restore_target(data_dir));
-  BV_ASSIGN(auto plan, plan_restore(backup, options));
+  restore_plan plan;
+  if (!options.extension) {
+    BV_ASSIGN(plan, plan_restore(backup, options));
+  }
   const auto half_done = target + ".restoring";
   BV_ASSIGN(const auto lock, folder_lock::take(half_done));
-  BV_TRY(clear(half_done, plan.backup));
-  BV_TRY(make_folder(half_done + "/log"));
-  BV_TRY(copy_files(backup, plan.backup, half_done, options.task));
+  BV_TRY(clear(half_done, options.extension ? options.extension->base() : plan.backup));
+  if (options.extension) {
+    auto extended = make_plan(backup, options, half_done);
+    if (std::error_code ignored; !extended) fs::remove_all(half_done, ignored);
+    BV_ASSIGN(plan, std::move(extended));
+  } else {
+    BV_TRY(copy_files(backup, plan.backup, half_done, options.task));
+  }
   BV_TRY(cut_log(half_done, plan, options));
   if (options.is_drill && std::ranges::count(plan.backup.beside, std::string(drill_file), &backup_file::name) == 0)
     BV_TRY(write_file(half_done + "/" + drill_file, drill_file_text, options.task.seam));

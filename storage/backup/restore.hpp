@@ -1,6 +1,7 @@
 #pragma once
 
 #include <functional>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -8,8 +9,11 @@
 #include "storage/backup/cursors.hpp"
 #include "storage/backup/manifest.hpp"
 #include "storage/backup/task.hpp"
+#include "storage/backup/verify.hpp"
 
 namespace bv::storage {
+
+class log_db;
 
 /// Marks the data directory of a restore drill, and its backups.
 inline constexpr const char* drill_file = "drill";
@@ -28,6 +32,20 @@ enum class cut_policy : std::uint8_t {
   check,              ///< fail if an effect is found to lack its cause
   latest_consistent,  ///< end at the backup's cut, or else at the latest that can be found
   as_is               ///< check nothing
+};
+
+/// Batches that continue a backup's log: the segments of storage/archive.
+class backup_extension {
+ public:
+  virtual ~backup_extension() = default;
+  [[nodiscard]] virtual const backup_manifest& base() const = 0;
+  /// Describes the backup together with this. It has no digests of shards.
+  [[nodiscard]] virtual const backup_manifest& extended() const = 0;
+  /// Checks each batch and shows it to `see`. Also appends it to the copy of the backup in `copy`, unless that is empty.
+  virtual result<void> apply(const std::string& copy, const backup_task& task, const batch_watcher& see) = 0;
+  /// After apply(): the subscription cursors for the copy's log if it is cut at `ends`. Empty: those of the backup.
+  virtual result<std::vector<stored_cursor>> confirmed_cursors(log_db& log,
+                                                               const std::vector<restored_shard>& ends) = 0;
 };
 
 /// Up to where. Nothing: all that the backup has.
@@ -49,6 +67,9 @@ struct restore_options {
   bool is_drill = false;  ///< adds `drill_file`
   /// Formats the ends of the shards for messages. May be empty.
   std::function<std::string(const std::vector<restored_shard>&)> cursor_text = {};
+  std::shared_ptr<backup_extension> extension = {};  ///< null: none
+  /// An empty folder. To find a point in an extension, plan_restore() copies the backup there.
+  std::string work_folder = {};
 };
 
 /// How far subscriptions go back where no cursor history says it exactly: more than a subscription usually lags, and

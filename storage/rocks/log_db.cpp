@@ -339,12 +339,18 @@ result<event_offset> log_db::read_cursor(std::string_view subscription, shard_id
   return event_offset{decoder(value).fixed<std::uint64_t>()};
 }
 
-result<std::vector<stored_cursor>> log_db::cursors(const std::function<bool(std::string_view)>& wanted) {
+result<std::vector<stored_cursor>> log_db::cursors(const std::function<bool(std::string_view)>& wanted,
+                                                   std::string_view skipped) {
   bounded_iterator at(*db_, meta_, "c", "d", walk_options());
   std::vector<stored_cursor> found;
   for (at.SeekToFirst(); at.Valid(); at.Next()) {
     decoder key(at.key().ToStringView().substr(1));
     const shard_id shard{key.key16()};
+    if (!skipped.empty() && key.rest.starts_with(skipped)) {
+      at.SeekForPrev(meta_key('c', shard, skipped) + '\xff');
+      if (at.Valid()) continue;
+      break;
+    }
     if (wanted && !wanted(key.rest)) continue;
     found.push_back(
         {std::string(key.rest), shard, event_offset{decoder(at.value().ToStringView()).fixed<std::uint64_t>()}});

@@ -23,6 +23,9 @@ struct places;
 namespace bv::runtime {
 class tracer;
 }
+namespace bv::storage {
+struct log_source;
+}
 
 namespace bv::edge {
 
@@ -54,6 +57,8 @@ struct environment {
   runtime::tracer* tracer = nullptr;                    ///< the node's; null in some tests
   /// Makes the operation `backup`, in a form that also accepts a target inside the data directory. Threads: any.
   std::function<std::unique_ptr<admin::operation>()> staging_backup = {};
+  /// The log, for incremental backups. Set together with `staging_backup`. Call it once the node serves.
+  std::function<storage::log_source()> log_source = {};
   /// The node's region is not the primary, so a protocol must start no work of its own that writes data or sends it out.
   bool is_passive = false;
   /// The status of the node's region, as JSON. Null: the node has no `[region]`. Threads: any; does not block.

@@ -60,15 +60,16 @@ result<void> prepare_download_folder(const std::string& folder, const std::vecto
   namespace fs = std::filesystem;
   std::set<fs::path> wanted;
   for (const auto& file : files) wanted.insert(fs::path(folder) / file.name);
-  const auto log = fs::path(folder) / "log";
-  for (const auto& directory : {fs::path(folder), log}) {
+  std::set<fs::path> directories{folder, fs::path(folder) / "log"};
+  for (const auto& path : wanted) directories.insert(path.parent_path());
+  for (const auto& directory : directories) {
     std::error_code code;
     if (!fs::exists(directory, code)) BV_TRY(storage::make_folder(directory.string()));
     for (fs::directory_iterator entry(directory, code), end; !code && entry != end; entry.increment(code)) {
       const auto& path = entry->path();
       const auto status = entry->symlink_status(code);
       const bool is_kept =
-          path == log ? fs::is_directory(status) : fs::is_regular_file(status) && wanted.contains(path);
+          directories.contains(path) ? fs::is_directory(status) : fs::is_regular_file(status) && wanted.contains(path);
       if (!is_kept) fs::remove_all(path, code);
       if (code) break;
     }
@@ -124,7 +125,7 @@ class checked_file_reader {
   std::uint64_t remaining_bytes_;
 };
 
-result<void> upload_in_parts(bucket& target, const multipart_upload& upload, checked_file_reader& reader,
+result<void> upload_in_parts(object_store& target, const multipart_upload& upload, checked_file_reader& reader,
                              std::uint64_t part_size_bytes) {
   std::vector<std::string> etags;
   while (!reader.is_at_end()) {
@@ -148,15 +149,15 @@ bool is_backup_name(std::string_view name) {
   return valid.matches(name);
 }
 
-archive::archive(bucket storage, const std::string& prefix, std::uint64_t part_size_bytes)
-    : bucket_(std::move(storage)), prefix_(prefix.empty() ? "" : prefix + "/"), part_size_bytes_(part_size_bytes) {}
+archive::archive(std::unique_ptr<object_store> store, const std::string& prefix, std::uint64_t part_size_bytes)
+    : store_(std::move(store)), prefix_(prefix.empty() ? "" : prefix + "/"), part_size_bytes_(part_size_bytes) {}
 
 std::string archive::key_of(const std::string& name, const std::string& file) const {
   return prefix_ + name + "/" + file;
 }
 
 result<std::vector<std::string>> archive::names() {
-  BV_ASSIGN(auto folders, bucket_.list_folders(prefix_));
+  BV_ASSIGN(auto folders, store_->list_folders(prefix_));
   std::erase_if(folders, [](const std::string& name) { return !is_backup_name(name); });
   // Retention counts backups, so a name that two pages repeat must not count twice.
   std::ranges::sort(folders);
@@ -165,7 +166,7 @@ result<std::vector<std::string>> archive::names() {
 }
 
 result<stored_backup> archive::read_summary(const std::string& name) {
-  const auto text = bucket_.get(key_of(name, storage::manifest_name));
+  const auto text = store_->get(key_of(name, storage::manifest_name));
   if (!text && text.error().kind == error_kind::not_found) return stored_backup{name, backup_state::incomplete};
   if (!text && text.error().code.starts_with("s3_")) return unavailable_backup(name, text.error());
   if (!text) return failure(text.error());
@@ -178,9 +179,11 @@ result<std::vector<stored_backup>> archive::list() {
   std::vector<stored_backup> backups;
   for (const auto& name : all_names) {
     BV_ASSIGN(auto backup, read_summary(name));
+    if (backup.state == backup_state::complete)
+      if (const auto added = add_head(backup); !added) backup = unavailable_backup(name, added.error());
     if (backup.state != backup_state::complete) {
       // This fails too if the whole storage is unavailable, and not only this backup.
-      BV_ASSIGN(const auto objects, bucket_.list_objects(key_of(name, "")));
+      BV_ASSIGN(const auto objects, store_->list_objects(key_of(name, "")));
       // Servers that store objects in directories still list a directory whose objects were deleted.
       if (objects.empty()) continue;
       for (const auto& object : objects) {
@@ -214,15 +217,15 @@ result<void> archive::upload_file(const std::string& path, const std::string& ke
                                   storage::pace& pace) {
   if (file.size <= part_size_bytes_) {
     BV_ASSIGN(const auto content, checked_file_reader(path, file, pace).next(part_size_bytes_));
-    return bucket_.put(key, content);
+    return store_->put(key, content);
   }
   for (unsigned uploads = 1;; ++uploads) {
     checked_file_reader reader(path, file, pace);
-    BV_ASSIGN(const auto multipart, bucket_.start_upload(key));
+    BV_ASSIGN(const auto multipart, store_->start_upload(key));
     auto outcome =
-        upload_in_parts(bucket_, multipart, reader, std::max(part_size_bytes_, file.size / upload_parts_max + 1));
+        upload_in_parts(*store_, multipart, reader, std::max(part_size_bytes_, file.size / upload_parts_max + 1));
     if (outcome) return outcome;
-    static_cast<void>(bucket_.abort_upload(multipart));  // if this fails too, prune() aborts it
+    static_cast<void>(store_->abort_upload(multipart));  // if this fails too, prune() aborts it
     if (outcome.error().code != "s3_object_missing" || uploads == file_uploads_max) return outcome;
   }
 }
@@ -239,7 +242,7 @@ result<void> archive::upload_files(const std::string& folder, const std::string&
   pace.end();
 
   // A lifecycle rule or an operator may have deleted an object during a long upload.
-  BV_ASSIGN(const auto objects, bucket_.list_objects(key_of(name, "")));
+  BV_ASSIGN(const auto objects, store_->list_objects(key_of(name, "")));
   std::map<std::string, std::uint64_t> sizes;
   for (const auto& object : objects) sizes[object.key] = object.size_bytes;
   for (const auto& file : files)
@@ -259,7 +262,7 @@ result<stored_backup> archive::upload(const std::string& folder, const std::stri
     return failure(uploaded.error());
   }
   // The files stay if this fails: a request that timed out can still take effect, and its manifest needs them.
-  BV_TRY(bucket_.put(key_of(name, storage::manifest_name), storage::to_json(manifest)));
+  BV_TRY(store_->put(key_of(name, storage::manifest_name), storage::to_json(manifest)));
   return complete_backup(name, manifest);
 }
 
@@ -271,7 +274,7 @@ result<bool> archive::download_from(std::uint64_t offset, const std::string& key
   if (!output) return download_write_failure(path);
   for (; offset < file.size; offset += part_size_bytes_) {
     const auto piece_size = std::min(part_size_bytes_, file.size - offset);
-    const auto piece = bucket_.get_range(key, offset, piece_size);
+    const auto piece = store_->get_range(key, offset, piece_size);
     if (!piece && piece.error().kind == error_kind::not_found) return damaged_backup_file("is missing", key);
     if (!piece) return failure(piece.error());
     if (piece->size() != piece_size) return damaged_backup_file("is truncated", key);
@@ -297,8 +300,9 @@ result<void> archive::download_file(const std::string& key, const std::string& p
   return {};
 }
 
-result<void> archive::download(const std::string& name, const std::string& folder, const storage::backup_task& task) {
-  const auto text = bucket_.get(key_of(name, storage::manifest_name));
+result<void> archive::download(const std::string& name, const std::string& folder, const storage::backup_task& task,
+                               std::optional<timestamp> until) {
+  const auto text = store_->get(key_of(name, storage::manifest_name));
   if (!text && text.error().kind == error_kind::not_found)
     return failure(error_kind::not_found, "not_a_backup",
                    "there is no manifest.json: the backup does not exist, or its upload did not finish",
@@ -307,19 +311,30 @@ result<void> archive::download(const std::string& name, const std::string& folde
   // The parser rejects file names that lead out of the directory.
   BV_ASSIGN(const auto manifest, storage::parse_manifest(*text));
   const auto directory = folder + "/";
-  const auto files = files_in(manifest);
+  BV_ASSIGN(auto whole, read_chain(name, manifest));
+  BV_ASSIGN(const auto chain, storage::chain_until(std::move(whole), manifest, until));
+  auto files = files_in(manifest);
+  storage::chain_head head{std::nullopt, chain.until};
+  for (const auto& [segment, size_bytes] : chain.segments) {
+    files.push_back({storage::segments_folder + segment.text(), size_bytes, segment.checksum});
+    head.segment = segment;
+  }
   BV_TRY(prepare_download_folder(folder, files));
   storage::pace pace(task);
-  pace.begin("download", storage::size_of(manifest));
+  pace.begin("download", storage::size_of(manifest) + chain.size_bytes());
   for (const auto& file : files) BV_TRY(download_file(key_of(name, file.name), directory + file.name, file, pace));
   pace.end();
+  if (chain.until != manifest.created_at) {
+    if (!head.segment) BV_TRY(storage::make_folder(directory + storage::segments_folder));
+    BV_TRY(storage::write_file(directory + storage::chain_head_file, head.text(), nullptr));
+  }
   return storage::write_file(directory + storage::manifest_name, *text, nullptr);
 }
 
 result<void> archive::remove(const std::string& name) {
-  BV_TRY(bucket_.remove(key_of(name, storage::manifest_name)));
-  BV_ASSIGN(const auto objects, bucket_.list_objects(key_of(name, "")));
-  for (const auto& object : objects) BV_TRY(bucket_.remove(object.key));
+  BV_TRY(store_->remove(key_of(name, storage::manifest_name)));
+  BV_ASSIGN(const auto objects, store_->list_objects(key_of(name, "")));
+  for (const auto& object : objects) BV_TRY(store_->remove(object.key));
   return {};
 }
 
@@ -336,14 +351,14 @@ result<void> archive::prune(const retention_policy& policy, timestamp now, const
     if (outcome) outcome = std::move(removed);
   }
 
-  BV_ASSIGN(const auto uploads, bucket_.list_uploads(prefix_));
+  BV_ASSIGN(const auto uploads, store_->list_uploads(prefix_));
   for (const auto& multipart : uploads) {
     const auto path = multipart.key.substr(prefix_.size());
     const auto name = path.substr(0, path.find('/'));
     // Not every server reports when an upload started, but the backup's name has that time too.
     if (is_backup_name(name) && name < backup_name(now - upload_abandoned_after, "") &&
         now - multipart.started_at > upload_abandoned_after)
-      BV_TRY(bucket_.abort_upload(multipart));
+      BV_TRY(store_->abort_upload(multipart));
   }
   return outcome;
 }

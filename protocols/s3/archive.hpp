@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -9,13 +10,12 @@
 
 #include "protocols/s3/bucket.hpp"
 #include "protocols/s3/retention.hpp"
+#include "storage/archive/chain.hpp"
 #include "storage/backup/task.hpp"
 
 namespace bv::storage {
 class pace;
-struct backup_file;
-struct backup_manifest;
-}  // namespace bv::storage
+}
 
 namespace bv::s3 {
 
@@ -35,16 +35,21 @@ struct prune_listener {
   std::function<void(const stored_backup&)> on_unavailable = {};
 };
 
-/// The backups under a prefix of a bucket. Each is the files of a backup directory under `PREFIX/NAME/`. Its manifest is
+/// The backups under a prefix of a store. Each is the files of a backup directory under `PREFIX/NAME/`. Its manifest is
 /// written last and deleted first, so a backup that has one is complete. Objects with other names are never touched.
+/// The segments that continue a backup are under `PREFIX/NAME/segments/`, so even older versions delete them with it.
 ///
-/// Blocks. One thread at a time. Errors: those of the bucket.
+/// Blocks. One thread at a time. Errors: those of the store.
 class archive {
  public:
   /// `prefix` has no slash at either end, and may be empty. Files are transferred in pieces of `part_size_bytes`.
-  archive(bucket storage, const std::string& prefix, std::uint64_t part_size_bytes);
+  archive(std::unique_ptr<object_store> store, const std::string& prefix, std::uint64_t part_size_bytes);
+  archive(bucket storage, const std::string& prefix, std::uint64_t part_size_bytes)
+      : archive(std::make_unique<bucket>(std::move(storage)), prefix, part_size_bytes) {}
 
   /// Oldest first.
+  result<std::vector<std::string>> names();
+  /// Oldest first. It reads two objects of each complete backup, however many segments that has.
   result<std::vector<stored_backup>> list();
   /// The newest backup that is not incomplete, apart from those of epochs before `epoch_min`.
   /// More errors: `backup_in_future`, because such a backup would hide those that are made later.
@@ -57,8 +62,19 @@ class archive {
                                const std::function<result<void>()>& before_manifest = {});
   /// Fills `folder`, which it creates if necessary, and checks each file's checksum. It resumes the files that an earlier
   /// download left there, replaces those that then fail their checksum, and deletes everything else in the folder.
-  /// More errors: `not_a_backup`, `backup_damaged`, `backup_format_unknown`, `disk_failed`, `disk_full`.
-  result<void> download(const std::string& name, const std::string& folder, const storage::backup_task& task);
+  /// Of the segments, it takes those that a restore to `until` needs.
+  /// More errors: `not_a_backup`, `backup_damaged`, `backup_format_unknown`, `beyond_backup`, `disk_failed`, `disk_full`.
+  result<void> download(const std::string& name, const std::string& folder, const storage::backup_task& task,
+                        std::optional<timestamp> until = {});
+
+  /// Nothing if it is missing or unreadable.
+  result<std::optional<storage::backup_manifest>> read_manifest(const std::string& name);
+  result<bool> has_manifest(const std::string& name);
+  /// Lists all segments of the backup.
+  result<storage::segment_chain> read_chain(const std::string& name, const storage::backup_manifest& base);
+  result<bytes> read_segment(const std::string& name, const storage::segment_name& segment);
+  result<void> put_segment(const std::string& name, const storage::segment_name& segment, bytes_view file);
+  result<void> put_head(const std::string& name, const storage::chain_head& head);
 
   /// Deletes expired backups and abandoned multipart uploads. A backup whose deletion is denied fails it, but only after
   /// the others are deleted.
@@ -66,7 +82,8 @@ class archive {
 
  private:
   [[nodiscard]] std::string key_of(const std::string& name, const std::string& file) const;
-  result<std::vector<std::string>> names();
+  result<std::optional<bytes>> read_if_present(const std::string& key);
+  result<void> add_head(stored_backup& backup);
   /// Sets only the name of an incomplete backup.
   result<stored_backup> read_summary(const std::string& name);
   result<void> upload_files(const std::string& folder, const std::string& name,
@@ -80,7 +97,7 @@ class archive {
                              storage::pace& pace);
   result<void> remove(const std::string& name);
 
-  bucket bucket_;
+  std::unique_ptr<object_store> store_;
   std::string prefix_;  ///< empty, or ends with a slash
   std::uint64_t part_size_bytes_;
 };

@@ -11,6 +11,7 @@
 
 #include "base/backoff.hpp"
 #include "base/result.hpp"
+#include "protocols/s3/object_store.hpp"
 #include "protocols/s3/signature.hpp"
 
 namespace bv::s3 {
@@ -43,18 +44,6 @@ struct bucket_options {
   std::function<void(duration, const std::stop_token&)> wait = wait_unless_stopped;
 };
 
-struct stored_object {
-  std::string key;
-  std::uint64_t size_bytes = 0;
-  timestamp modified_at;
-};
-
-/// The parts of a multipart upload become an object only when it is completed.
-struct multipart_upload {
-  std::string key, id;
-  timestamp started_at = {};  ///< set only in a list, and only if the server reports it
-};
-
 /// Blocking requests to one bucket. One thread at a time.
 ///
 /// A request that fails temporarily is repeated for the retry time. It gets only `request_attempts_min` attempts if the
@@ -62,32 +51,24 @@ struct multipart_upload {
 /// so that the cleanup after a failure does not wait again.
 ///
 /// Errors: `s3_denied`, `s3_object_missing` (kind not_found), `s3_failed`, `cancelled`, and those of the credentials.
-class bucket {
+class bucket final : public object_store {
  public:
   explicit bucket(bucket_options options) : options_(std::move(options)) {}
 
-  result<void> put(const std::string& key, bytes_view content);
-  result<bytes> get(const std::string& key);
-  /// Returns fewer bytes if the object ends earlier. `size_bytes` is at least 1.
-  result<bytes> get_range(const std::string& key, std::uint64_t offset, std::uint64_t size_bytes);
-  /// Succeeds if there is no such object.
-  result<void> remove(const std::string& key);
+  result<void> put(const std::string& key, bytes_view content) override;
+  result<bytes> get(const std::string& key) override;
+  result<bytes> get_range(const std::string& key, std::uint64_t offset, std::uint64_t size_bytes) override;
+  result<void> remove(const std::string& key) override;
 
-  result<std::vector<stored_object>> list_objects(const std::string& prefix);
-  /// The distinct path segments that follow `prefix` and are followed by a slash.
-  result<std::vector<std::string>> list_folders(const std::string& prefix);
+  result<std::vector<stored_object>> list_objects(const std::string& prefix) override;
+  result<std::vector<std::string>> list_folders(const std::string& prefix) override;
 
-  result<multipart_upload> start_upload(const std::string& key);
-  /// Parts are numbered from 1. Returns the part's ETag.
-  result<std::string> put_part(const multipart_upload& upload, std::size_t number, bytes_view content);
-  /// If the storage does not confirm it, an object with the upload's key and `size_bytes` counts as the confirmation.
-  /// No other content may therefore be written to that key.
+  result<multipart_upload> start_upload(const std::string& key) override;
+  result<std::string> put_part(const multipart_upload& upload, std::size_t number, bytes_view content) override;
   result<void> complete_upload(const multipart_upload& upload, const std::vector<std::string>& etags,
-                               std::uint64_t size_bytes);
-  /// Succeeds if there is no such upload.
-  result<void> abort_upload(const multipart_upload& upload);
-  /// The first page of the uploads that are neither completed nor aborted.
-  result<std::vector<multipart_upload>> list_uploads(const std::string& prefix);
+                               std::uint64_t size_bytes) override;
+  result<void> abort_upload(const multipart_upload& upload) override;
+  result<std::vector<multipart_upload>> list_uploads(const std::string& prefix) override;
 
  private:
   struct listing {

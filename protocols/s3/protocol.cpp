@@ -3,6 +3,8 @@
 // An upload continues when its node loses that leadership; otherwise frequent elections would prevent every backup. The
 // new leader starts its own, under another name. The node that finishes second finds the other backup and deletes its
 // upload. Only if both finish at the same moment does a period get two backups.
+//
+// With `continuous`, a second thread of that leader appends segments, also while the first uploads the next base.
 #include "protocols/edge/protocol.hpp"
 
 #include <boost/json.hpp>
@@ -14,8 +16,10 @@
 #include "protocols/admin/operation.hpp"
 #include "protocols/edge/door/door.hpp"
 #include "protocols/edge/ids.hpp"
+#include "protocols/s3/continuous.hpp"
 #include "protocols/s3/schedule.hpp"
 #include "protocols/s3/settings.hpp"
+#include "protocols/s3/upload_request.hpp"
 #include "runtime/clock.hpp"
 
 namespace bv::s3 {
@@ -27,8 +31,9 @@ constexpr std::chrono::milliseconds backup_poll_interval{500};
 constexpr std::size_t backup_suffix_size_bytes = 4;
 
 std::optional<sagas::schedule::time_rule> backup_rule_of(const settings& chosen) {
-  if (chosen.schedule.empty()) return std::nullopt;
-  return sagas::schedule::time_rule::parse(chosen.schedule, chosen.zone).value();  // the config's reader has checked it
+  const auto rule = schedule_of(chosen);
+  if (rule.empty()) return std::nullopt;
+  return sagas::schedule::time_rule::parse(rule, chosen.zone).value();  // the config's reader has checked it
 }
 
 class backup_upload_service final : public edge::service {
@@ -43,12 +48,17 @@ class backup_upload_service final : public edge::service {
     cluster_ = node.cluster;
     log_ = &node.events;
     if (is_enabled()) BV_TRY(open_archive(environment_.config, settings_.url));
+    BV_TRY(check_apart(settings_.url));
+    const auto warn = [this](std::string_view message, const error& reason) { log_failure(message, reason); };
+    continuous_.emplace(environment_.log_source(), settings_.interval, warn);
     return {};
   }
 
   result<void> serve(edge::door&) override {
     remove_staging_folder();
     if (is_enabled()) thread_ = std::jthread([this](const std::stop_token& stop) { run(stop); });
+    if (settings_.continuous)
+      segment_thread_ = std::jthread([this](const std::stop_token& stop) { archive_log(stop); });
     return {};
   }
 
@@ -57,32 +67,44 @@ class backup_upload_service final : public edge::service {
   }
 
   void measure(edge::metrics& page) const override {
-    const bool uploads = !settings_.schedule.empty() && is_uploader();
+    const bool uploads = !schedule_of(settings_).empty() && is_uploader();
+    const auto archived = continuous_state();
     const std::lock_guard lock(state_mutex_);
     const auto newest = schedule_.newest().value_or(stored_backup{});
     page.gauge("backup_uploader", "1 if this node uploads the scheduled backups.", uploads ? 1 : 0);
     page.gauge("backup_running", "1 while this node makes or uploads a backup.", is_running_ ? 1 : 0);
-    page.gauge("backup_failing", "1 after a failed backup or check of the bucket.", schedule_.is_failing() ? 1 : 0);
+    page.gauge("backup_failing", "1 after a failed backup or check of the bucket.",
+               schedule_.is_failing() || archived.is_failing ? 1 : 0);
     page.gauge("backup_overdue", "1 if a scheduled backup is over an hour late and is not running on this node.",
                schedule_.is_overdue(clock_.now()) && !is_running_ && !environment_.is_passive ? 1 : 0);
-    page.gauge("backup_last_success_timestamp_seconds", "When the newest complete backup in the bucket was created.",
-               std::chrono::duration<double>(newest.time - timestamp{}).count());
-    page.gauge("backup_last_size_bytes", "The size of that backup.", static_cast<double>(newest.size_bytes));
+    page.gauge("backup_last_success_timestamp_seconds", "The latest time that this node knows to be backed up.",
+               std::chrono::duration<double>(std::max(newest.time, archived.archived_until) - timestamp{}).count());
+    page.gauge("backup_lag_seconds", "On the uploader of a continuous backup: the time since the archive's end.",
+               std::chrono::duration<double>(archived.lag).count());
+    page.counter("backup_segment_bytes_total", "Bytes that this node has written to continue backups.",
+                 static_cast<double>(archived.written_bytes));
+    page.gauge("backup_last_size_bytes", "The size of the newest full backup.", static_cast<double>(newest.size_bytes));
     page.counters("backup_attempts_total", "Uploads of backups by this node.", "outcome",
                   {{"completed", completed_count_}, {"failed", failed_count_}});
   }
 
   void add_warnings(std::vector<std::string>& codes) const override {
-    const std::lock_guard lock(state_mutex_);
-    if (schedule_.is_failing()) codes.emplace_back("backup_failing");
+    const auto archived = continuous_state();
+    if (current_schedule().is_failing() || archived.is_failing) codes.emplace_back("backup_failing");
+    if (archived.is_lagging) codes.emplace_back("backup_lagging");
   }
 
-  void drain() override { thread_ = std::jthread(); }
+  void drain() override {
+    segment_thread_.request_stop();  // the other thread may be waiting for its upload
+    thread_ = std::jthread();
+    segment_thread_ = std::jthread();
+  }
 
  private:
-  enum class trigger : std::uint8_t { request, schedule };
+  enum class trigger : std::uint8_t { request, schedule, chain_ended };
 
-  /// `upload-backup`: the arguments and the result of `backup`, with `to` and `folder` as URLs.
+  /// `upload-backup`: the arguments and the result of `backup`, with `to` and `folder` as URLs. `to` may also be any
+  /// archive folder. With "incremental", it adds a segment if it can. The result also has that key and "written_bytes".
   class upload_operation final : public admin::operation {
    public:
     explicit upload_operation(backup_upload_service& owner) : owner_(owner) {}
@@ -90,23 +112,64 @@ class backup_upload_service final : public edge::service {
     [[nodiscard]] bool alone() const override { return true; }
 
     result<json::object> run(const json::object& arguments, const admin::running& context) override {
-      if (!owner_.is_enabled())
-        return failure(error_kind::invalid, "bad_arguments", "this node's config has no [backup] url", "to");
-      const auto* const to = arguments.if_contains("to");
-      if (!to || !to->is_string() || parse_location(std::string(to->get_string())) != owner_.settings_.url)
-        return failure(error_kind::invalid, "bad_arguments",
-                       "this node uploads backups only to its [backup] url, " + to_url(owner_.settings_.url), "to");
-      const std::unique_lock only_upload(owner_.upload_mutex_, std::try_to_lock);
-      if (!only_upload)
-        return failure(error_kind::conflict, "already_running", "a scheduled backup is in progress", "upload-backup");
-      return owner_.back_up(arguments, context, trigger::request);
+      return owner_.on_request(arguments, context);
     }
 
    private:
     backup_upload_service& owner_;
   };
 
-  [[nodiscard]] bool is_enabled() const { return !settings_.url.bucket_name.empty(); }
+  [[nodiscard]] bool is_enabled() const { return !settings_.url.empty(); }
+
+  [[nodiscard]] result<void> check_apart(const location& place) const {
+    return place.folder.empty() ? result<void>() : storage::check_outside_data_dir(place.folder, environment_.data_dir);
+  }
+
+  [[nodiscard]] continuous_status continuous_state() const {
+    return continuous_ ? continuous_->status(clock_.now()) : continuous_status{};
+  }
+
+  result<json::object> on_request(const json::object& arguments, const admin::running& context) {
+    BV_ASSIGN(auto request, parse_upload_request(arguments, settings_));
+    BV_TRY(check_apart(request.place));
+    const bool is_own = request.place == settings_.url;
+    std::error_code ignored;  // the first access reports it
+    if (!is_own) std::filesystem::create_directories(request.place.folder, ignored);
+    if (request.is_incremental) {
+      auto summary = append_on_request(request, context);
+      if (summary || summary.error().code != "backup_chain_ended") return summary;
+    }
+    const std::unique_lock only_upload(upload_mutex_, std::try_to_lock);
+    if (!only_upload)
+      return failure(error_kind::conflict, "already_running", "a scheduled backup is in progress", "upload-backup");
+    if (is_own) return back_up(std::move(request.arguments), context, trigger::request);
+    BV_ASSIGN(auto backups, open_archive(environment_.config, request.place));
+    BV_ASSIGN(auto made, stage_and_upload(backups, request.place, std::move(request.arguments), context, {}));
+    environment_.log_source().record_backup(made.stored.time);
+    return std::move(made.summary);
+  }
+
+  result<json::object> append_on_request(const upload_request& request, const admin::running& context) {
+    BV_ASSIGN(auto backups, open_archive(environment_.config, request.place, {context.stop}));
+    const auto task = upload_task(request.arguments, settings_, context);
+    const bool is_own = request.place == settings_.url;
+    BV_ASSIGN(const auto added, is_own ? continuous_->append(backups, task, clock_.now())
+                                       : chain_writer(environment_.log_source()).append(backups, task));
+    environment_.log_source().record_backup(added.head.until);
+    return summary_of(added, request.place, environment_.version);
+  }
+
+  void archive_log(const std::stop_token& stop) {
+    const auto task = upload_task({}, settings_, {stop, {}});
+    // The next interval repeats a failed append, and a failure shows sooner without the retries.
+    const archive_options options{.stop = stop, .waits_for_outages = false};
+    auto backups = open_archive(environment_.config, settings_.url, options);  // equip() has checked it
+    while (backups && !stop.stop_requested()) {
+      if (continuous_->poll(is_uploader(), clock_.now()))
+        static_cast<void>(continuous_->append(*backups, task, clock_.now()));
+      wait_unless_stopped(std::min(settings_.interval / 2, backup_poll_interval), stop);
+    }
+  }
 
   [[nodiscard]] bool is_uploader() const {
     if (environment_.is_passive) return false;
@@ -129,7 +192,8 @@ class backup_upload_service final : public edge::service {
         schedule_ = backup_schedule(backup_rule_of(settings_), now);
       }
       const auto schedule = current_schedule();
-      const bool is_due = schedule.is_due(clock_.now()) && is_uploader() && environment_.ready().has_value();
+      const bool is_due = schedule.is_due(clock_.now(), continuous_state().needs_base) && is_uploader() &&
+                          environment_.ready().has_value();
       if (is_due)
         back_up_if_still_due(stop);
       else if (schedule.needs_check(clock_.now()))
@@ -150,6 +214,7 @@ class backup_upload_service final : public edge::service {
     if (stop.stop_requested()) return;
     if (!newest) log_failure("cannot check the backups in the bucket", newest.error());
     if (newest && *newest && (*newest)->problem) log_failure("the newest backup is unavailable", *(*newest)->problem);
+    if (newest && *newest) continuous_->on_newest_base((*newest)->name);
     const std::lock_guard lock(state_mutex_);
     if (newest)
       schedule_.on_newest(*newest, clock_.now());
@@ -161,8 +226,10 @@ class backup_upload_service final : public edge::service {
     const std::unique_lock only_upload(upload_mutex_, std::try_to_lock);
     if (!only_upload) return;
     check_bucket(stop);  // the previous uploader may have made this backup
-    if (stop.stop_requested() || !current_schedule().is_due(clock_.now())) return;
-    static_cast<void>(back_up({}, {stop, [](const json::object&) {}}, trigger::schedule));
+    const bool is_needed = continuous_state().needs_base;
+    if (stop.stop_requested() || !current_schedule().is_due(clock_.now(), is_needed)) return;
+    static_cast<void>(
+        back_up({}, {stop, [](const json::object&) {}}, is_needed ? trigger::chain_ended : trigger::schedule));
   }
 
   /// A failed check is no reason to discard a finished upload.
@@ -185,10 +252,23 @@ class backup_upload_service final : public edge::service {
     BV_ASSIGN(auto backups, open_archive(environment_.config, settings_.url, {context.stop, report_retry}));
     set_running(true);
     const auto started_at = clock_.now();
-    auto summary = stage_and_upload(backups, std::move(arguments), observed, cause);
-    remove_staging_folder();
+    const auto before_manifest = [&] {
+      return cause == trigger::schedule ? check_still_needed(backups, started_at) : result<void>();
+    };
+    auto summary = stage_and_upload(backups, settings_.url, std::move(arguments), observed, before_manifest)
+                       .map([this](uploaded_backup made) {
+                         const std::lock_guard lock(state_mutex_);
+                         schedule_.on_newest(made.stored, clock_.now());
+                         completed_count_ += 1;
+                         return std::move(made.summary);
+                       });
     if (summary) {
-      if (const auto pruned = apply_retention(backups); !pruned && !context.stop.stop_requested()) {
+      // First, so that the new chain has everything that the previous one has.
+      const auto finished_chain =
+          settings_.continuous
+              ? continuous_->switch_to_new_base(backups, upload_task({}, settings_, observed), clock_.now())
+              : "";
+      if (const auto pruned = apply_retention(backups, finished_chain); !pruned && !context.stop.stop_requested()) {
         record_failure("cannot delete old backups", pruned.error(), clock_.now());
         (*summary)["retention_error"] = describe(pruned.error());
       }
@@ -203,36 +283,31 @@ class backup_upload_service final : public edge::service {
     return summary;
   }
 
-  result<json::object> stage_and_upload(archive& backups, json::object arguments, const admin::running& context,
-                                        trigger cause) {
-    const auto started_at = clock_.now();
-    const auto name = backup_name(started_at, edge::random_hex(backup_suffix_size_bytes));
+  struct uploaded_backup {
+    stored_backup stored;
+    json::object summary;
+  };
+
+  result<uploaded_backup> stage_and_upload(archive& backups, const location& place, json::object arguments,
+                                           const admin::running& context,
+                                           const std::function<result<void>()>& before_manifest) {
+    const auto name = backup_name(clock_.now(), edge::random_hex(backup_suffix_size_bytes));
     arguments["to"] = staging_folder_;
     if (settings_.rate_mb > 0) arguments.emplace("rate_mb", settings_.rate_mb);
     remove_staging_folder();
     BV_ASSIGN(auto summary, environment_.staging_backup()->run(arguments, context));
-
-    storage::backup_task task;
-    if (const auto* const rate = arguments.if_contains("rate_mb"))
-      task.bytes_per_s_max = rate->to_number<std::uint64_t>() * bytes_per_mb;
-    task.stop = context.stop;
-    task.on_progress = [&](const storage::backup_progress& step) {
-      context.progress({{"doing", step.doing}, {"done_bytes", step.done_bytes}, {"total_bytes", step.total_bytes}});
-    };
-    const auto before_manifest = [&] {
-      return cause == trigger::schedule ? check_still_needed(backups, started_at) : result<void>();
-    };
-    BV_ASSIGN(const auto uploaded, backups.upload(staging_folder_, name, task, before_manifest));
-    const auto url = to_url(settings_.url) + "/" + name;
-    environment_.log("uploaded a backup", {{"url", url}, {"size_bytes", std::to_string(uploaded.size_bytes)}});
+    auto uploaded = backups.upload(staging_folder_, name, upload_task(arguments, settings_, context), before_manifest);
+    remove_staging_folder();
+    if (!uploaded) return failure(uploaded.error());
+    const auto url = to_url(place) + "/" + name;
+    environment_.log("uploaded a backup", {{"url", url}, {"size_bytes", std::to_string(uploaded->size_bytes)}});
     summary["folder"] = url;
-    const std::lock_guard lock(state_mutex_);
-    schedule_.on_newest(uploaded, clock_.now());
-    completed_count_ += 1;
-    return summary;
+    summary["incremental"] = false;
+    summary["written_bytes"] = uploaded->size_bytes;
+    return uploaded_backup{*std::move(uploaded), std::move(summary)};
   }
 
-  result<void> apply_retention(archive& backups) const {
+  result<void> apply_retention(archive& backups, const std::string& finished_chain) const {
     if (environment_.warnings && std::ranges::count(environment_.warnings(), "clock_skewed") > 0) return {};
     const prune_listener listener{.on_deleted =
                                       [this](const std::string& name) {
@@ -244,7 +319,7 @@ class backup_upload_service final : public edge::service {
                                             "retention keeps an unavailable backup",
                                             {{"name", backup.name}, {"reason", describe(*backup.problem)}});
                                       }};
-    return backups.prune({settings_.keep, settings_.keep_days, log_->epoch()}, clock_.now(), listener);
+    return backups.prune({settings_.keep, settings_.keep_days, log_->epoch(), finished_chain}, clock_.now(), listener);
   }
 
   void log_failure(std::string_view message, const error& reason) const {
@@ -275,12 +350,13 @@ class backup_upload_service final : public edge::service {
   const timestamp created_at_ = clock_.now();
   std::function<runtime::cluster_status()> cluster_;
   const runtime::event_log* log_ = nullptr;
+  std::optional<continuous_backup> continuous_;  ///< set by equip()
   std::mutex upload_mutex_;
   mutable std::mutex state_mutex_;  ///< for the members below; never held during I/O
   backup_schedule schedule_;
   bool is_running_ = false;
   double completed_count_ = 0, failed_count_ = 0;
-  std::jthread thread_;
+  std::jthread thread_, segment_thread_;
 };
 
 }  // namespace

@@ -13,14 +13,27 @@ std::vector<std::string> expired_backups(const std::vector<stored_backup>& backu
   auto ordered = backups;
   std::ranges::stable_sort(ordered, {}, &stored_backup::epoch);
   for (auto backup = ordered.rbegin(); backup != ordered.rend(); ++backup) {
-    const auto age = now - backup->time;
+    const auto age = now - backup->until();
     if (backup->state == backup_state::incomplete && age > upload_abandoned_after) names.push_back(backup->name);
     if (backup->state != backup_state::complete || backup->time > now || backup->epoch > policy.epoch) continue;
     if (++complete_count == 1) newest_events = backup->events;
+    if (backup->extended_until && age < chain_abandoned_after && backup->name != policy.finished_chain) continue;
     if (complete_count > policy.keep && age >= policy.keep_days && backup->events <= newest_events)
       names.push_back(backup->name);
   }
   return names;
+}
+
+const stored_backup& latest_for(const std::vector<stored_backup>& backups, const stored_backup& newest,
+                                std::optional<timestamp> until) {
+  const stored_backup *covering = nullptr, *following = nullptr, *longest = &newest;
+  for (const auto& backup : backups) {
+    if (until && backup.time <= *until && *until <= backup.until()) covering = &backup;
+    if (backup.epoch != newest.epoch) continue;
+    if (until && !following && backup.time > *until) following = &backup;
+    if (backup.until() > longest->until()) longest = &backup;
+  }
+  return covering ? *covering : following ? *following : *longest;
 }
 
 bool is_superseded(const stored_backup& backup, const std::vector<stored_backup>& backups) {

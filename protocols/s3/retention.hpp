@@ -28,13 +28,23 @@ struct stored_backup {
   std::uint64_t epoch = 0;            ///< of the last restore or promotion before it
   std::string region = {};            ///< empty without regions, and from older versions
   std::optional<error> problem = {};  ///< why it is unavailable
+  /// Only in a list: how far segments continue it. Its size and events then include theirs.
+  std::optional<timestamp> extended_until = {};
+  std::uint64_t segments = 0;
+
+  /// The latest time to which it can be restored.
+  [[nodiscard]] timestamp until() const { return extended_until.value_or(time); }
 };
 
 struct retention_policy {
   std::size_t keep = 7;  ///< the newest complete backups; 0: nothing is ever deleted
   std::chrono::days keep_days{0};
-  std::uint64_t epoch = 0;  ///< of the node that deletes
+  std::uint64_t epoch = 0;          ///< of the node that deletes
+  std::string finished_chain = {};  ///< the backup that this node has continued until now
 };
+
+/// A backup that was continued more recently may be the only one of another cluster.
+inline constexpr duration chain_abandoned_after = std::chrono::hours{1};
 
 /// An upload that has written nothing for this long is not running on any node.
 inline constexpr duration upload_abandoned_after = std::chrono::hours{24};
@@ -45,9 +55,15 @@ inline constexpr duration upload_abandoned_after = std::chrono::hours{24};
 /// after a disk failure would replace the backups that are needed to restore it. A backup that is dated after
 /// `now` is kept but not counted, so it cannot displace one that was just made.
 /// So is one of a later epoch than the policy's. Those of earlier epochs count as older, whenever they were made.
-/// An unreadable or unavailable backup is kept and not counted.
+/// An unreadable or unavailable backup is kept and not counted. A backup and its segments are deleted together, and its
+/// age is that of their end.
 std::vector<std::string> expired_backups(const std::vector<stored_backup>& backups, const retention_policy& policy,
                                          timestamp now);
+
+/// What `latest` means among complete backups, oldest first: the newest whose segments cover `until`; otherwise the
+/// first after that time; otherwise the one that ends last. The last two are of the epoch of `newest`.
+const stored_backup& latest_for(const std::vector<stored_backup>& backups, const stored_backup& newest,
+                                std::optional<timestamp> until);
 
 /// Whether another region has made one of `backups` in a later epoch, so that a promotion has ended this one's history.
 bool is_superseded(const stored_backup& backup, const std::vector<stored_backup>& backups);

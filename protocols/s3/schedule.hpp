@@ -23,7 +23,10 @@ class backup_schedule {
   backup_schedule(std::optional<sagas::schedule::time_rule> rule, timestamp started_at);
 
   /// Whether the uploader should check the bucket, and make a backup if this still holds afterwards.
-  [[nodiscard]] bool is_due(timestamp now) const { return due_at_ && now >= *due_at_ && now >= retry_at_; }
+  /// `is_needed`: one is needed whatever the rule says.
+  [[nodiscard]] bool is_due(timestamp now, bool is_needed = false) const {
+    return (is_needed || (due_at_ && now >= *due_at_)) && now >= retry_at_;
+  }
   /// Whether `backup`, which another node may have made meanwhile, makes one that started at `started_at` redundant.
   [[nodiscard]] bool is_covered_by(const stored_backup& backup, timestamp started_at) const;
   [[nodiscard]] bool is_overdue(timestamp now) const { return due_at_ && now - *due_at_ > backup_overdue_after; }

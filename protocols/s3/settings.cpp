@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <cstdlib>
+#include <filesystem>
 #include <memory>
 
 #include "base/schema/validation.hpp"
@@ -10,6 +11,7 @@
 #include "protocols/access/config/secrets.hpp"
 #include "protocols/http_client/authorities.hpp"
 #include "protocols/http_client/guard.hpp"
+#include "protocols/s3/folder_store.hpp"
 #include "runtime/clock.hpp"
 #include "sagas/engine/schedules/rule.hpp"
 
@@ -106,9 +108,9 @@ config::problems check_backup_table(const config::values& all) {
   require(has_vault || !chosen.secret_access_key.starts_with("vault:"), "secret_access_key",
           "the config has no [vault]");
   require(has_vault || !chosen.session_token.starts_with("vault:"), "session_token", "the config has no [vault]");
-  if (chosen.schedule.empty()) return problems;
-  require(!chosen.url.bucket_name.empty(), "schedule", "it needs url");
-  if (const auto rule = sagas::schedule::time_rule::parse(chosen.schedule, chosen.zone); !rule) {
+  if (schedule_of(chosen).empty()) return problems;
+  require(!chosen.url.empty(), chosen.schedule.empty() ? "continuous" : "schedule", "it needs url");
+  if (const auto rule = sagas::schedule::time_rule::parse(schedule_of(chosen), chosen.zone); !rule) {
     const bool is_zone_wrong = rule.error().code == "schedule_zone_unknown";
     require(false, is_zone_wrong ? "zone" : "schedule", rule.error().message);
   }
@@ -130,11 +132,16 @@ config::problems check_backup_connection(const settings& chosen) {
 }  // namespace
 
 result<location> parse_location(std::string_view url) {
+  if (url.starts_with('/')) {
+    auto folder = std::filesystem::path(url).lexically_normal().string();
+    folder.erase(folder.find_last_not_of('/') + 1);
+    if (!folder.empty()) return location{.bucket_name = {}, .prefix = {}, .folder = std::move(folder)};
+  }
   const schema::pattern valid("s3://[a-z0-9][a-z0-9.-]{1,61}[a-z0-9](/[A-Za-z0-9_=-][A-Za-z0-9._=-]*)*/?");
   if (url.size() > s3_url_size_max || !valid.matches(url))
     return config::refused(
-        "it must be s3://BUCKET[/PREFIX] with at most 700 characters; the prefix can have letters, digits, '.', '_', "
-        "'=', '-' and '/'");
+        "it must be the absolute path of a directory, or s3://BUCKET[/PREFIX] with at most 700 characters; the prefix "
+        "can have letters, digits, '.', '_', '=', '-' and '/'");
   auto segments = split(url.substr(url_scheme.size()), '/');
   auto bucket_name = segments.front();
   segments.erase(segments.begin());
@@ -142,14 +149,20 @@ result<location> parse_location(std::string_view url) {
 }
 
 std::string to_url(const location& place) {
+  if (!place.folder.empty()) return place.folder;
   return std::string(url_scheme) + place.bucket_name + (place.prefix.empty() ? "" : "/") + place.prefix;
+}
+
+std::string schedule_of(const settings& chosen) {
+  // Without new bases, nothing would ever leave the archive.
+  return chosen.schedule.empty() && chosen.continuous ? "0 3 * * 0" : chosen.schedule;
 }
 
 config::table table() {
   const auto secret = config::text("file:PATH, env:NAME or vault:MOUNT/PATH#FIELD", access::parse_secret_place);
   config::table made =
       config::table_of<settings>("backup")
-          .key("url", config::text("s3://BUCKET[/PREFIX]", parse_optional_location), &settings::url)
+          .key("url", config::text("s3://BUCKET[/PREFIX] or an absolute path", parse_optional_location), &settings::url)
           .key("endpoint", config::text("https://HOST[:PORT]", parse_s3_endpoint), &settings::endpoint)
           .key("region", config::text("a region", parse_s3_region), &settings::region)
           .key(
@@ -164,6 +177,8 @@ config::table table() {
           .key("session_token", secret, &settings::session_token)
           .key("schedule", config::text("a schedule rule", unchecked_schedule_text), &settings::schedule)
           .key("zone", config::text("an IANA time zone", unchecked_schedule_text), &settings::zone)
+          .key("continuous", config::boolean(), &settings::continuous)
+          .key("interval_ms", config::span<std::chrono::milliseconds>(100, 3'600'000), &settings::interval)
           .key("keep", config::integer(0, 1000), &settings::keep)
           .key("keep_days", config::span<std::chrono::days>(0, 3650), &settings::keep_days)
           .key("rate_mb", config::integer(0, 1'000'000), &settings::rate_mb)
@@ -205,8 +220,9 @@ result<void> check_local_credentials(const config::values& config) {
 result<archive> open_archive(const config::values& config, const location& place, const archive_options& use,
                              const variable_reader& variable) {
   const auto& chosen = config.of<settings>();
-  BV_ASSIGN(const auto server, server_of(chosen, place.bucket_name, variable));
   const auto part_size_bytes = chosen.part_mb * bytes_per_mb;
+  if (!place.folder.empty()) return archive(std::make_unique<folder_store>(place.folder), "", part_size_bytes);
+  BV_ASSIGN(const auto server, server_of(chosen, place.bucket_name, variable));
   const auto connection = std::make_shared<http_client::connection>(
       server, http_client::options{.within = chosen.timeout,
                                    .body_size_bytes_max = std::max(part_size_bytes, s3_response_size_bytes_min),

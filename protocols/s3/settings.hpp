@@ -15,13 +15,16 @@ namespace bv::s3 {
 inline constexpr std::string_view url_scheme = "s3://";
 inline constexpr std::uint64_t bytes_per_mb = 1'000'000;
 
+/// A bucket with a prefix, or a folder, or neither.
 struct location {
-  std::string bucket_name;  ///< empty: none
+  std::string bucket_name;
   std::string prefix;       ///< without a slash at either end
+  std::string folder = {};  ///< absolute, without a slash at its end
+  [[nodiscard]] bool empty() const { return bucket_name.empty() && folder.empty(); }
   friend bool operator==(const location&, const location&) = default;
 };
 
-/// `s3://BUCKET[/PREFIX]`. Error `config_value`.
+/// `s3://BUCKET[/PREFIX]` or an absolute path. Error `config_value`.
 result<location> parse_location(std::string_view url);
 std::string to_url(const location& place);
 
@@ -37,6 +40,8 @@ struct settings {
   /// Their locations (access/config/secrets.hpp). Without an access key ID, all three come from the environment.
   std::string access_key_id, secret_access_key, session_token;
   std::string schedule, zone;
+  bool continuous = false;
+  std::chrono::milliseconds interval{30'000};
   std::size_t keep = retention_policy{}.keep;
   std::chrono::days keep_days{0};
   std::int64_t rate_mb = 0;
@@ -44,6 +49,9 @@ struct settings {
   std::chrono::milliseconds timeout{120'000};
   std::chrono::milliseconds retry_time{600'000};
 };
+
+/// The rule for full backups; empty if they are made only on request.
+std::string schedule_of(const settings& chosen);
 
 config::table table();
 

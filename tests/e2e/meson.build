@@ -7,7 +7,7 @@ e2e_environment = {'BV_BINARY': bv.full_path(), 'BV_EARLIER_BINARY': bv_earlier.
 e2e_test = {'env': e2e_environment, 'depends': bv}
 debian_python = find_program('/usr/bin/python3')  # it has Debian's libraries, whichever Python comes first in PATH
 # These need no application, so every build has them.
-bare_tests = ['ca_test', 'caf_gateway_test', 'changed_rules_test', 'cluster_restart_test', 'cluster_test', 'door_test', 'health_test', 'http_test',
+bare_tests = ['archive_test', 'ca_test', 'caf_gateway_test', 'changed_rules_test', 'cluster_restart_test', 'cluster_test', 'door_test', 'health_test', 'http_test',
   'lua_modules_test', 'lua_tests_test', 'lua_views_test',
   'listeners_test', 'lua_workflow_test', 'members_test', 'metrics_test', 'node_test', 'people_test', 'read_models_test', 'region_test', 'repl_test',
   'retention_test', 'runs_test', 's3_backup_test', 'saga_faults_test', 'saga_signals_test', 'schedules_test', 'services_test', 'tls_test',
@@ -18,6 +18,7 @@ bare_tests = ['ca_test', 'caf_gateway_test', 'changed_rules_test', 'cluster_rest
 extra_suites = {'description_test': ['answers'], 'released_test': ['answers'], 'contracts_test': ['answers'],
   'bench_test': ['bench'], 'sim_test': ['one-thread'], 'explore_test': ['one-thread'], 'small_worlds_test': ['one-thread'],
   'system_invariants_test': ['one-thread'], 'record_test': ['one-thread'],
+  'archive_rounds': ['rounds', 'long-rounds'], 'archive_test': ['rounds'],
   'backup_cut_rounds': ['rounds'], 'manual_test': ['answers'], 'rest_guide_test': ['answers'], 'released_backups_test': ['answers'],
   'chaos_test': ['rounds', 'long-rounds'],
   'chaos_policy_test': ['rounds', 'long-rounds'],
@@ -29,6 +30,8 @@ extra_suites = {'description_test': ['answers'], 'released_test': ['answers'], '
 runs_alone = ['bench_test'] + (get_option('b_sanitize') == 'thread' ? ['cluster_test', 'links_under_load_test'] : [])
 # With the seconds that each may take.
 foreach name, seconds : {
+  'archive_rounds': 1200,
+  'archive_test': 600,
   'backup_cut_rounds': 600,
   'backup_test': 600,
   'bench_test': 600,

@@ -25,6 +25,30 @@ TEST_CASE("s3 retention: a backup stays if either its rank or its age keeps it")
   CHECK(expired_backups(backups, {.keep = 0}, on_day(400)).empty());
 }
 
+stored_backup chain_of_days(int first, int last) {
+  auto chain = backup_of_day(first, 10);
+  chain.extended_until = on_day(last);
+  return chain;
+}
+
+TEST_CASE("s3 retention: the age of a chain counts from its end") {
+  const std::vector chains{chain_of_days(1, 8), chain_of_days(8, 15), chain_of_days(15, 16)};
+  CHECK(expired_backups(chains, {.keep = 1, .keep_days = std::chrono::days{5}}, on_day(16)) == backup_names{"1"});
+}
+
+TEST_CASE("s3 retention: a chain that was just continued is deleted only by the node that has finished it") {
+  const std::vector chains{chain_of_days(1, 8), chain_of_days(7, 8)};
+  CHECK(expired_backups(chains, {.keep = 1}, on_day(8)).empty());
+  CHECK(expired_backups(chains, {.keep = 1, .finished_chain = "1"}, on_day(8)) == backup_names{"1"});
+}
+
+TEST_CASE("s3 retention: latest is the chain that covers the time, the next base, or the chain that ends last") {
+  const std::vector backups{chain_of_days(1, 3), chain_of_days(5, 9), backup_of_day(8, 10)};
+  CHECK(latest_for(backups, backups.back(), on_day(2)).name == "1");
+  CHECK(latest_for(backups, backups.back(), on_day(4)).name == "5");
+  CHECK(latest_for(backups, backups.back(), std::nullopt).name == "5");
+}
+
 TEST_CASE("s3 retention: the backups of an emptied node do not replace those of its lost data") {
   const std::vector backups{backup_of_day(1, 5000), backup_of_day(2, 3), backup_of_day(3, 4)};
   CHECK(expired_backups(backups, {.keep = 1}, on_day(3)) == backup_names{"2"});

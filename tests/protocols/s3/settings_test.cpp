@@ -35,6 +35,11 @@ TEST_CASE("s3 settings: a URL names a bucket and an optional prefix") {
   CHECK_FALSE(parse_location("s3://shop/" + std::string(700, 'a')).has_value());
 }
 
+TEST_CASE("s3 settings: an absolute path other than the root names a folder") {
+  CHECK(to_url(parse_location("/mnt//backups/shop/").value()) == "/mnt/backups/shop");
+  CHECK_FALSE(parse_location("/").has_value());
+}
+
 TEST_CASE("s3 settings: the endpoint comes from the config, then from the environment, and has no default") {
   settings chosen;
   CHECK(chosen_host(chosen) == "config_value");

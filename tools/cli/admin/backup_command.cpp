@@ -146,11 +146,13 @@ int run_backup_command(const backup_command_options& options) {
   const auto data_dir = data_dir_of(options.node);
   if (!data_dir) return give_up("backup", data_dir.error());
   std::error_code code;
-  const bool uploads = is_s3_url(options.to);
-  const auto to = uploads ? options.to : std::filesystem::absolute(options.to, code).lexically_normal().string();
+  const bool uploads = options.is_incremental || is_archive(options.to);
+  const auto to =
+      is_s3_url(options.to) ? options.to : std::filesystem::absolute(options.to, code).lexically_normal().string();
   json::object arguments{{"to", to}};
   if (options.rate_mb > 0) arguments["rate_mb"] = options.rate_mb;
   if (options.as_is) arguments["as_is"] = true;
+  if (options.is_incremental) arguments["incremental"] = true;
   const auto said = [&] {
     progress_line line(stderr, ::isatty(STDERR_FILENO) != 0);
     return ask_node(
@@ -168,6 +170,9 @@ int run_backup_command(const backup_command_options& options) {
   else
     std::printf("backup in %s: %s%s\n", said->at("folder").as_string().c_str(), text_of(*said).c_str(),
                 options.as_is || said->contains("as_is") ? "; local data only, other nodes may have newer events" : "");
+  if (options.is_incremental && !options.json)
+    std::printf("wrote %s of %s\n", size_text(number(*said, "written_bytes")).c_str(),
+                said->at("incremental").as_bool() ? "changes" : "a new base");
   if (const auto* const reason = said->if_contains("retention_error"))
     std::fprintf(stderr, "bv admin backup: cannot delete old backups: %s\n", reason->as_string().c_str());
   return exit_done;
@@ -184,9 +189,10 @@ int run_restore_command(const restore_command_options& options) {
     auto how = *point;
     BV_ASSIGN(how.task, task_shown_on(line, options.json, options.encryption_key_file));
     const backup_source source{options.from, options.node, options.verify_only ? "" : options.data_dir};
-    return with_local_backup(source, how.task, line, [&](const std::string& from) -> result<storage::restore_plan> {
+    return with_local_backup(source, how, line, [&](const local_backup& local) -> result<storage::restore_plan> {
+      const auto& from = local.folder;
       if (!options.through.empty()) BV_TRY(end_at_cursor(how, from, options.through));
-      BV_TRY(check_readable(from, options.hosted));
+      BV_TRY(check_readable(local.contracts_folder, options.hosted));
       return options.verify_only ? storage::plan_restore(from, how) : storage::restore(from, options.data_dir, how);
     });
   }();
@@ -203,14 +209,15 @@ int run_verify_command(const verify_command_options& options) {
     storage::restore_options whole;
     whole.cause_of = delivery_causes(options.hosted);
     BV_ASSIGN(whole.task, task_shown_on(line, options.json, options.encryption_key_file));
-    const auto verify = [&](const std::string& from) -> result<storage::restore_plan> {
-      if (const auto readable = check_readable(from, options.hosted); !readable) {
+    const auto verify = [&](const local_backup& local) -> result<storage::restore_plan> {
+      const auto& from = local.folder;
+      if (const auto readable = check_readable(local.contracts_folder, options.hosted); !readable) {
         BV_TRY(storage::verify_backup(from, whole.task));  // damage may be the reason
         return failure(readable.error());
       }
       return storage::plan_restore(from, whole);
     };
-    return with_local_backup({options.from, options.node}, whole.task, line, verify);
+    return with_local_backup({options.from, options.node}, whole, line, verify);
   }();
   if (!seen) return give_up("verify", seen.error());
   if (options.json)

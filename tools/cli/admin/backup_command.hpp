@@ -9,9 +9,10 @@ namespace bv::tools {
 
 struct backup_command_options {
   node_place node;
-  std::string to;            ///< a folder, empty or new, or the node's `[backup] url`
+  std::string to;            ///< a folder, empty or new, an archive folder, or the node's `[backup] url`
   std::int64_t rate_mb = 0;  ///< 10^6 bytes a second; 0: as fast as the disk
-  bool as_is = false;        ///< of a cluster: without asking the others
+  bool is_incremental = false;
+  bool as_is = false;  ///< of a cluster: without asking the others
   bool json = false;
 };
 

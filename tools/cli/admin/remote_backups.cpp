@@ -14,8 +14,11 @@
 
 #include "base/hash.hpp"
 #include "protocols/command_line/exit_codes.hpp"
+#include "protocols/s3/folder_store.hpp"
 #include "protocols/s3/settings.hpp"
 #include "runtime/clock.hpp"
+#include "storage/archive/chain_reader.hpp"
+#include "storage/backup/files.hpp"
 #include "storage/backup/restore.hpp"
 #include "storage/rocks/files/folder_lock.hpp"
 #include "tools/cli/admin/answers.hpp"
@@ -42,6 +45,10 @@ environment s3_variables() {
 
 /// An empty `url` is the config's.
 result<remote_archive> open_remote_archive(const node_place& node, const std::string& url, progress_line& line) {
+  if (!url.empty() && url.find("://") == std::string::npos) {
+    const auto folder = url.substr(0, url.find_last_not_of('/') + 1);
+    return remote_archive{folder, {std::make_unique<s3::folder_store>(folder), "", s3::bytes_per_mb}};
+  }
   const auto loaded =
       load_config(node.config_file, node.config_file.empty() ? s3_variables() : own_environment(), node.of);
   if (!loaded) return failure(loaded.error().front());
@@ -51,7 +58,7 @@ result<remote_archive> open_remote_archive(const node_place& node, const std::st
     if (!parsed) return failure(error_kind::invalid, "bad_arguments", parsed.error().message, "--from");
     place = *parsed;
   }
-  if (place.bucket_name.empty())
+  if (place.empty())
     return failure(error_kind::invalid, "bad_arguments", "specify --from, or --config with a [backup] url");
   const auto print_retry = [&line](const error& cause, duration delay) {
     line.print_notice(s3::retry_text(cause, delay));
@@ -61,7 +68,7 @@ result<remote_archive> open_remote_archive(const node_place& node, const std::st
 }
 
 /// Prints its URL, and warns if it may be the backup of a node that had already lost its data.
-result<std::string> latest_backup_name(remote_archive& remote) {
+result<std::string> latest_backup_name(remote_archive& remote, std::optional<timestamp> until) {
   BV_ASSIGN(auto newest, remote.backups.newest(runtime::system_clock().now()));
   if (!newest) return failure(error_kind::not_found, "not_a_backup", "there is no complete backup", remote.url);
   if (newest->problem) return failure(*newest->problem);
@@ -74,6 +81,13 @@ result<std::string> latest_backup_name(remote_archive& remote) {
     std::fprintf(stderr, "skipping %s/%s: region %s made it after it was replaced as the primary\n", remote.url.c_str(),
                  newest->name.c_str(), newest->region.c_str());
     newest = backups.back();  // those of the last epoch remain
+  }
+  if (const auto listed = std::ranges::find(backups, newest->name, &s3::stored_backup::name); listed != backups.end()) {
+    newest = s3::latest_for(backups, *listed, until);
+    if (until && newest->name != listed->name) {
+      std::fprintf(stderr, "the backup for that time is %s/%s\n", remote.url.c_str(), newest->name.c_str());
+      return newest->name;
+    }
   }
   std::fprintf(stderr, "the latest backup is %s/%s\n", remote.url.c_str(), newest->name.c_str());
   const auto later = std::ranges::max_element(backups, {}, &s3::stored_backup::epoch);
@@ -175,6 +189,9 @@ void print_backups(const std::string& url, const std::vector<s3::stored_backup>&
   if (backups.empty()) std::printf("no backups in %s\n", url.c_str());
   for (const auto& backup : backups) {
     auto details = backup.state == s3::backup_state::complete ? std::to_string(backup.events) + " events" : "";
+    if (backup.extended_until)
+      details += "  " + std::to_string(backup.segments) + " segments  " + to_rfc3339(backup.time) + " to " +
+                 to_rfc3339(backup.until());
     if (!backup.region.empty()) details += "  region " + backup.region;
     if (!backup.region.empty() || backup.epoch != 0) details += "  epoch " + std::to_string(backup.epoch);
     if (backup.problem) details = backup.problem->message;
@@ -192,6 +209,8 @@ boost::json::object backups_as_json(const std::string& url, const std::vector<s3
     item["size_bytes"] = backup.size_bytes;
     if (backup.state == s3::backup_state::complete) {
       item["created_at"] = to_rfc3339(backup.time);
+      item["restorable_until"] = to_rfc3339(backup.until());
+      item["segments"] = backup.segments;
       item["events"] = backup.events;
       item["epoch"] = backup.epoch;
       if (!backup.region.empty()) item["region"] = backup.region;
@@ -204,14 +223,60 @@ boost::json::object backups_as_json(const std::string& url, const std::vector<s3
   return document;
 }
 
+/// `scratch` is a folder of this command, which the caller deletes.
+result<storage::restore_plan> read_with_segments(const std::string& folder, const std::string& scratch,
+                                                 storage::restore_options& options, const backup_reader& read) {
+  BV_ASSIGN(const auto segments, storage::chain_reader::open(folder, options.until, options.task.cipher));
+  if (!segments) return read({folder, folder});
+  options.extension = segments;
+  options.work_folder = scratch + "/work";
+  const auto contracts = scratch + "/contracts";
+  std::error_code ignored;
+  for (const auto& path : {options.work_folder, contracts}) {
+    std::filesystem::remove_all(path, ignored);
+    BV_TRY(storage::make_folder(path));
+  }
+  BV_TRY(segments->write_files_beside(contracts));
+  auto plan = read({folder, segments->has_files_beside() ? contracts : folder});
+  std::filesystem::remove_all(options.work_folder, ignored);
+  return plan;
+}
+
+result<storage::restore_plan> with_backup_directory(const backup_source& source, storage::restore_options& options,
+                                                    progress_line& line, const backup_reader& read) {
+  namespace fs = std::filesystem;
+  std::error_code ignored;
+  auto folder = source.from;
+  const fs::path path = folder.substr(0, folder.find_last_not_of('/') + 1);
+  const bool names_latest = path.filename() == "latest" && !fs::exists(path, ignored);
+  if (names_latest || is_archive(folder)) {
+    const auto parent = path.has_parent_path() ? path.parent_path().string() : ".";
+    BV_ASSIGN(auto archive, open_remote_archive(source.node, names_latest ? parent : folder, line));
+    BV_ASSIGN(const auto name, latest_backup_name(archive, options.until));
+    folder = archive.url + "/" + name;
+  }
+  if (!fs::exists(folder + "/" + storage::segments_folder, ignored)) return read({folder, folder});
+  BV_ASSIGN(const auto scratch, take_download_folder(source.restore_to, folder));
+  auto plan = read_with_segments(folder, scratch.path, options, read);
+  fs::remove_all(scratch.path, ignored);
+  return plan;
+}
+
 }  // namespace
+
+bool is_archive(const std::string& location) {
+  if (is_s3_url(location)) return true;
+  if (std::error_code code; std::filesystem::exists(location + "/" + storage::manifest_name, code)) return false;
+  const auto names = s3::folder_store(location).list_folders("");
+  return names && std::ranges::any_of(*names, s3::is_backup_name);
+}
 
 bool is_s3_url(const std::string& location) { return location.starts_with(s3::url_scheme); }
 
-result<storage::restore_plan> with_local_backup(const backup_source& source, const storage::backup_task& task,
+result<storage::restore_plan> with_local_backup(const backup_source& source, storage::restore_options& options,
                                                 progress_line& line, const backup_reader& read) {
   const auto& from = source.from;
-  if (!is_s3_url(from)) return read(from);
+  if (!is_s3_url(from)) return with_backup_directory(source, options, line, read);
   const auto url = from.substr(0, from.find_last_not_of('/') + 1);
   const auto last_slash = url.rfind('/');
   auto name = url.substr(last_slash + 1);
@@ -227,10 +292,10 @@ result<storage::restore_plan> with_local_backup(const backup_source& source, con
   if (std::filesystem::exists(folder, ignored)) line.print_notice("resuming the download in " + download.path);
   auto plan = [&]() -> result<storage::restore_plan> {
     if (name == "latest") {
-      BV_ASSIGN(name, latest_backup_name(remote));
+      BV_ASSIGN(name, latest_backup_name(remote, options.until));
     }
-    BV_TRY(remote.backups.download(name, folder, task));
-    return read(folder);
+    BV_TRY(remote.backups.download(name, folder, options.task, options.until));
+    return read_with_segments(folder, download.path, options, read);
   }();
   const bool is_resumable = !plan && plan.error().code != "backup_damaged" && plan.error().code != "disk_full";
   if (is_resumable && std::filesystem::exists(folder, ignored))

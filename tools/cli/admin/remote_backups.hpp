@@ -10,22 +10,30 @@
 namespace bv::tools {
 
 bool is_s3_url(const std::string& location);
+/// Whether it is in S3, or is a directory that contains backups under their generated names.
+bool is_archive(const std::string& location);
 
 struct backup_source {
-  std::string from;  ///< a directory, `s3://BUCKET/PREFIX/NAME` or `s3://BUCKET/PREFIX/latest`
+  std::string from;  ///< a backup's directory, `ARCHIVE/NAME`, `ARCHIVE/latest` or an archive's directory
   node_place node;
   std::string restore_to = {};  ///< a download goes beside it; empty: to the temporary directory
 };
-using backup_reader = std::function<result<storage::restore_plan>(const std::string& folder)>;
 
-/// Calls `read` with the backup's directory. A backup in S3 is downloaded first. The download is deleted after a success,
-/// if the backup is damaged, and if the disk is full. Otherwise it stays, also after a signal, and the next call resumes it.
-result<storage::restore_plan> with_local_backup(const backup_source& source, const storage::backup_task& task,
+struct local_backup {
+  std::string folder;
+  std::string contracts_folder;  ///< differs if a segment replaces the base's contracts
+};
+using backup_reader = std::function<result<storage::restore_plan>(const local_backup&)>;
+
+/// Calls `read` with the backup's directory, after adding the segments that `options.until` needs to `options`.
+/// A backup in S3 is downloaded first. The download is deleted after a success, if the backup is damaged, and if the
+/// disk is full. Otherwise it stays, also after a signal, and the next call resumes it.
+result<storage::restore_plan> with_local_backup(const backup_source& source, storage::restore_options& options,
                                                 progress_line& line, const backup_reader& read);
 
 struct list_backups_options {
   node_place node;
-  std::string from;  ///< `s3://BUCKET/PREFIX`; empty: `[backup] url`
+  std::string from;  ///< `s3://BUCKET/PREFIX` or a directory; empty: `[backup] url`
   bool json = false;
 };
 

@@ -165,11 +165,17 @@ void add_backups(CLI::App& admin, const std::shared_ptr<const node_place>& place
   auto* backup =
       admin.add_subcommand("backup", "Back up a running node's log; select the node with --data-dir or --config")
           ->fallthrough();
-  backup->add_option("--to", wanted->to, "An empty or new directory, or the node's [backup] url in S3")->required();
+  backup->add_option("--to", wanted->to, "An empty or new directory, an archive directory, or the node's [backup] url")
+      ->required();
   backup->add_option("--rate-mb", wanted->rate_mb, "Maximum read rate in MB per second")
       ->check(CLI::Range(1, 1'000'000));
-  backup->add_flag("--as-is", wanted->as_is,
-                   "In a cluster, back up this node's data even if the other nodes are unreachable");
+  auto* const incremental =
+      backup->add_flag("--incremental", wanted->is_incremental,
+                       "Write only the changes since the last backup in the archive --to; the first backup is full");
+  backup
+      ->add_flag("--as-is", wanted->as_is,
+                 "In a cluster, back up this node's data even if the other nodes are unreachable")
+      ->excludes(incremental);
   backup->add_flag("--json", wanted->json, "Print the result as JSON");
   backup->callback([wanted, place, &call] {
     call.run = [wanted, place] {
@@ -179,8 +185,10 @@ void add_backups(CLI::App& admin, const std::shared_ptr<const node_place>& place
   });
 
   const auto listed = std::make_shared<list_backups_options>();
-  auto* backups = admin.add_subcommand("backups", "List the backups in S3, oldest first")->fallthrough();
-  backups->add_option("--from", listed->from, "s3://BUCKET/PREFIX; default: [backup] url of --config");
+  auto* backups =
+      admin.add_subcommand("backups", "List the backups in an archive and the times that they cover, oldest first")
+          ->fallthrough();
+  backups->add_option("--from", listed->from, "s3://BUCKET/PREFIX or a directory; default: [backup] url of --config");
   backups->add_flag("--json", listed->json, "Print the result as JSON");
   backups->callback([listed, place, &call] {
     call.run = [listed, place] {
@@ -191,7 +199,10 @@ void add_backups(CLI::App& admin, const std::shared_ptr<const node_place>& place
 
   // `admin --config` excludes --data-dir, and a restore from S3 needs both.
   const auto add_source = [](CLI::App& command, std::string& from, node_place& node) {
-    command.add_option("--from", from, "The backup: a directory, s3://BUCKET/PREFIX/NAME or s3://BUCKET/PREFIX/latest")
+    command
+        .add_option(
+            "--from", from,
+            "A backup's directory, ARCHIVE/NAME or ARCHIVE/latest; ARCHIVE is s3://BUCKET/PREFIX or a directory")
         ->required();
     command.add_option("--config", node.config_file, "For S3: the config file with the [backup] table");
   };
@@ -233,7 +244,7 @@ void add_backups(CLI::App& admin, const std::shared_ptr<const node_place>& place
 
   const auto seen = std::make_shared<verify_command_options>();
   seen->hosted = call.of.domains;
-  auto* verify = admin.add_subcommand("verify", "Verify that a backup is complete and intact");
+  auto* verify = admin.add_subcommand("verify", "Verify that a backup and its segments are complete and intact");
   add_source(*verify, seen->from, seen->node);
   verify->add_option("--encryption-key-file", seen->encryption_key_file,
                      "The key file of an encrypted backup, as in [storage] encryption_key_file");

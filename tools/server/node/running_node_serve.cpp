@@ -9,6 +9,7 @@
 #include "protocols/local/isolation.hpp"
 #include "runtime/read_models/members_projection.hpp"
 #include "sagas/engine/timeline/timeline.hpp"
+#include "storage/archive/capture.hpp"
 #include "tools/server/node/clock/clock_report.hpp"
 #include "tools/server/node/config/region_settings.hpp"
 #include "tools/server/node/config/settings.hpp"
@@ -141,6 +142,11 @@ edge::environment running_node::parts::surroundings() {
   around.operations = [this] { return operations(); };
   around.warnings = [this] { return warnings(); };
   around.staging_backup = [this] { return backup(backup_target::anywhere); };
+  around.log_source = [this] {
+    return log_source_of(store, cipher, config.node.data_dir, replicated_log_of(*node), time, [this] {
+      return backup_region{config.of<region_settings>().name, region && region->is_primary()};
+    });
+  };
   for (const auto& client : outbound) around.page_values.merge(client->page_values());
   around.apps = app_choice_of(*whole.domains).on;
   // Reserved even in a program without the application, because stored data may belong to such principals.

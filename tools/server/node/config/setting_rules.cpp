@@ -140,7 +140,13 @@ std::vector<effect_rule> effect_rules() {
 
       // `bv admin restore --from` uses the other keys without a url.
       {{"backup", "keep keep_days rate_mb"}, when_default("url"), "[backup] url is not set"},
-      {{"backup", "zone"}, when_default("schedule"), "[backup] schedule is not set"},
+      {{"backup", "zone"}, when_default("schedule continuous"), "[backup] schedule is not set"},
+      {{"backup", "interval_ms"}, when_equal("continuous", false), "[backup] continuous is off"},
+      {{"backup",
+        "endpoint region addressing insecure authority access_key_id secret_access_key session_token "
+        "timeout_ms retry_ms"},
+       when_scheme("url", "/"),
+       "[backup] url is a directory"},
       {{"backup", "keep_days"}, when_equal("keep", std::int64_t{0}), "keep = 0 keeps all backups"},
       {{"backup", "authority"}, when_scheme("endpoint", "http://"), "its endpoint does not use https"},
       {{"backup", "insecure"}, when_scheme("endpoint", "https://"), "its endpoint uses https"},
@@ -203,7 +209,7 @@ std::span<const sharing_rule> sharing_rules() {
       {{"storage", "durability"}},
       {{"cluster", "dead_node_timeout_s"}},
       {{"region", "name number deployment writes"}},
-      {{"backup", "url schedule zone keep keep_days"}},
+      {{"backup", "url schedule zone keep keep_days continuous interval_ms"}},
       {{"letters ingestion", "*"}},
       {{"services.NAME", ""}},
       {{"amqp.out.NAME amqp.in.NAME kafka.out.NAME kafka.in.NAME postgres.out.NAME", "* -window_records"}},

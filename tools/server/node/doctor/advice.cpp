@@ -23,6 +23,8 @@ advice advice_for(std::string_view code) {
       {"clock_offset", "enable time synchronization on every machine; `bv admin clock` shows the offsets"},
       {"clock_skewed", "correct the machine's clock; if its time is right, run `bv admin clock accept`"},
       {"no_recent_backup", "run `bv admin backup --to DIR` regularly, or set [backup] url and schedule"},
+      {"backup_lagging", "read the reason in the node's log, and check the backup storage and its link",
+       "the continuous backup lacks the latest writes"},
       {"backup_failing", "read the reason in the node's log, and correct the bucket or its credentials",
        "the node could not upload a backup or check the bucket"},
       {"certificate_expiring", "replace the file; `bv admin ca renew` renews a certificate of your own CA"},

@@ -5,6 +5,7 @@
 #include <chrono>
 #include <filesystem>
 #include <future>
+#include <set>
 #include <thread>
 
 #include "base/version.hpp"
@@ -12,6 +13,7 @@
 #include "runtime/log/event_log.hpp"
 #include "runtime/mirror/mirror.hpp"
 #include "runtime/node/node.hpp"
+#include "storage/archive/capture.hpp"
 #include "storage/backup/back_up.hpp"
 #include "storage/backup/epoch.hpp"
 #include "storage/backup/restore.hpp"
@@ -55,16 +57,6 @@ result<wanted> read_arguments(const json::object& arguments) {
   return read;
 }
 
-/// What is lost together with the folder that it was made of is no backup.
-result<void> check_apart(const std::string& to, const std::string& data_dir) {
-  std::error_code code;
-  const auto inside = fs::weakly_canonical(to, code), folder = fs::weakly_canonical(data_dir, code);
-  const auto [end, unused] = std::mismatch(folder.begin(), folder.end(), inside.begin(), inside.end());
-  if (end != folder.end()) return {};
-  return failure(error_kind::invalid, "backup_inside_data_dir",
-                 "the backup directory must be outside the data directory", to);
-}
-
 tl::unexpected<error> backup_cancelled() {
   return failure(error_kind::unavailable, "cancelled", "the backup was cancelled");
 }
@@ -94,6 +86,72 @@ result<void> end_at_mirrored_cut(runtime::mirror_cut applied, storage::backup_op
   return {};
 }
 
+result<void> end_at_closed_time(const replicated_log& replicated, storage::journal& log,
+                                storage::backup_options& backup, const std::stop_token& stop) {
+  BV_TRY(wait_unless_stopped<void>(stop, [&](auto done) { replicated.level(level_in, std::move(done)); }));
+  // Cursors first: the effects that they stand for are acknowledged, so the cut includes them.
+  std::vector<storage::stored_cursor> cursors;
+  for (const auto& name : replicated.subscriptions())
+    for (std::uint16_t i = 0; i < replicated.shards; ++i) {
+      BV_ASSIGN(const auto offset, log.read_cursor(name, storage::shard_id{i}));
+      cursors.push_back({name, storage::shard_id{i}, offset});
+    }
+  BV_ASSIGN(const auto cut, wait_unless_stopped<runtime::log_cut>(stop, replicated.close_time));
+  backup.through = cut.last;
+  if (cut.causal) backup.cut = {cut.time, cut.last, std::move(cursors)};
+  return {};
+}
+
+/// A batch is committed once a majority has it, which need not include this node's disk.
+result<void> wait_until_durable(const storage::journal& log, const std::vector<storage::log_index>& last,
+                                const std::stop_token& stop) {
+  const auto deadline = std::chrono::steady_clock::now() + level_in;
+  for (storage::shard_id shard; shard.value < last.size(); shard = shard.next())
+    while (log.bounds(shard).last < last[shard.value]) {
+      if (stop.stop_requested()) return backup_cancelled();
+      if (std::chrono::steady_clock::now() > deadline)
+        return failure(error_kind::unavailable, "not_level",
+                       "this node has not written all committed batches to its disk",
+                       "shard " + std::to_string(shard.value));
+      std::this_thread::sleep_for(std::chrono::milliseconds{5});  // tidy-allow: sleep: only shards are notified
+    }
+  return {};
+}
+
+std::vector<storage::small_file> files_beside_log(const std::string& data_dir, const backup_region& region) {
+  auto files = contract_files_for_backup(data_dir);
+  if (auto apps = contracts_text(data_dir, app_record_file); !apps.empty())
+    files.push_back({app_record_file, std::move(apps)});
+  if (region.is_primary) files.push_back({storage::primary_region_file, region.name});
+  if (std::error_code ignored; fs::exists(fs::path(data_dir) / storage::drill_file, ignored))
+    files.push_back({storage::drill_file, bytes(storage::drill_file_text)});
+  return files;
+}
+
+std::uint64_t epoch_of_log(storage::journal& log) {
+  return storage::epoch_of(storage::stored_term(log, storage::shard_id{0}));
+}
+
+result<storage::archive_cut> take_archive_cut(const storage::store& store, const replicated_log& replicated,
+                                              timestamp now, const std::stop_token& stop) {
+  BV_ASSIGN(auto stored, storage::portable_cursors(store));
+  storage::backup_options end;
+  BV_TRY(replicated.mirrored_cut ? end_at_mirrored_cut(replicated.mirrored_cut(), end)
+                                 : end_at_closed_time(replicated, *store.log, end, stop));
+  if (!end.cut)
+    return failure(error_kind::unavailable, "not_level",
+                   "an incremental backup needs a consistent cut; finish the upgrade of the other nodes");
+  BV_TRY(wait_until_durable(*store.log, end.through, stop));
+  // The cut's cursors include moves that are not durable yet.
+  auto cursors = std::move(end.cut->cursors);
+  std::set<std::pair<std::string, storage::shard_id>> known;
+  for (const auto& cursor : cursors) known.emplace(cursor.subscription, cursor.shard);
+  for (auto& cursor : stored)
+    if (!known.contains({cursor.subscription, cursor.shard})) cursors.push_back(std::move(cursor));
+  const auto time = replicated.mirrored_cut ? std::min(now, end.cut->time) : now;
+  return storage::archive_cut{time, std::move(end.through), std::move(cursors), {}, epoch_of_log(*store.log)};
+}
+
 class backup_operation final : public admin::operation {
  public:
   backup_operation(const storage::store& store, std::string data_dir, std::optional<replicated_log> replicated,
@@ -110,7 +168,7 @@ class backup_operation final : public admin::operation {
 
   result<json::object> run(const json::object& arguments, const admin::running& now) override {
     BV_ASSIGN(const auto read, read_arguments(arguments));
-    if (target_ == backup_target::outside_data_dir) BV_TRY(check_apart(read.to, data_dir_));
+    if (target_ == backup_target::outside_data_dir) BV_TRY(storage::check_outside_data_dir(read.to, data_dir_));
     storage::backup_options how;
     how.created_at = time_.now();
     how.program = BV_VERSION;
@@ -119,17 +177,13 @@ class backup_operation final : public admin::operation {
     if (replicated_ && replicated_->mirrored_cut)
       BV_TRY(end_at_mirrored_cut(replicated_->mirrored_cut(), how));
     else if (replicated_)
-      BV_TRY(read.as_is || is_stuck ? end_at_committed(how) : end_at_closed_time(how, now.stop));
+      BV_TRY(read.as_is || is_stuck ? end_at_committed(how)
+                                    : end_at_closed_time(*replicated_, *store_.log, how, now.stop));
     if (is_stuck) end_at_durable(how);
-    BV_TRY(wait_until_durable(how.through, now.stop));
-    how.beside = contract_files_for_backup(data_dir_);
-    if (auto apps = contracts_text(data_dir_, app_record_file); !apps.empty())
-      how.beside.push_back({app_record_file, std::move(apps)});
+    BV_TRY(wait_until_durable(*store_.log, how.through, now.stop));
+    how.beside = files_beside_log(data_dir_, region_);
     how.region = region_.name;
-    how.epoch = storage::epoch_of(storage::stored_term(*store_.log, storage::shard_id{0}));
-    if (region_.is_primary) how.beside.push_back({storage::primary_region_file, region_.name});
-    if (std::error_code ignored; fs::exists(fs::path(data_dir_) / storage::drill_file, ignored))
-      how.beside.push_back({storage::drill_file, bytes(storage::drill_file_text)});
+    how.epoch = epoch_of_log(*store_.log);
     how.task.bytes_per_s_max = read.bytes_per_s_max;
     how.task.stop = now.stop;
     how.task.on_progress = [&](const storage::backup_progress& seen) {
@@ -144,21 +198,6 @@ class backup_operation final : public admin::operation {
   }
 
  private:
-  result<void> end_at_closed_time(storage::backup_options& backup, const std::stop_token& stop) const {
-    BV_TRY(wait_unless_stopped<void>(stop, [&](auto done) { replicated_->level(level_in, std::move(done)); }));
-    // Cursors first: the effects that they stand for are acknowledged, so the cut includes them.
-    std::vector<storage::stored_cursor> cursors;
-    for (const auto& name : replicated_->subscriptions())
-      for (std::uint16_t i = 0; i < replicated_->shards; ++i) {
-        BV_ASSIGN(const auto offset, store_.log->read_cursor(name, storage::shard_id{i}));
-        cursors.push_back({name, storage::shard_id{i}, offset});
-      }
-    BV_ASSIGN(const auto cut, wait_unless_stopped<runtime::log_cut>(stop, replicated_->close_time));
-    backup.through = cut.last;
-    if (cut.causal) backup.cut = {cut.time, cut.last, std::move(cursors)};
-    return {};
-  }
-
   result<void> end_at_committed(storage::backup_options& backup) const {
     if (auto cut = replicated_->closed_cut(); cut.causal && cut.time != timestamp{})
       backup.cut = {cut.time, std::move(cut.last)};
@@ -176,21 +215,6 @@ class backup_operation final : public admin::operation {
       backup.through[shard.value] = std::min(backup.through[shard.value], last);
       if (backup.cut && backup.cut->last.at(shard.value) > last) backup.cut.reset();
     }
-  }
-
-  /// A batch is committed once a majority has it, which need not include this node's disk.
-  result<void> wait_until_durable(const std::vector<storage::log_index>& last, const std::stop_token& stop) const {
-    const auto deadline = std::chrono::steady_clock::now() + level_in;
-    for (storage::shard_id shard; shard.value < last.size(); shard = shard.next())
-      while (store_.log->bounds(shard).last < last[shard.value]) {
-        if (stop.stop_requested()) return backup_cancelled();
-        if (std::chrono::steady_clock::now() > deadline)
-          return failure(error_kind::unavailable, "not_level",
-                         "this node has not written all committed batches to its disk",
-                         "shard " + std::to_string(shard.value));
-        std::this_thread::sleep_for(std::chrono::milliseconds{5});  // tidy-allow: sleep: only shards are notified
-      }
-    return {};
   }
 
   const storage::store& store_;
@@ -230,6 +254,19 @@ std::unique_ptr<admin::operation> make_backup_operation(const storage::store& st
                                                         backup_region region) {
   return std::make_unique<backup_operation>(store, std::move(data_dir), std::move(replicated), time, target,
                                             std::move(region));
+}
+
+storage::log_source log_source_of(const storage::store& store, std::shared_ptr<const storage::file_cipher> cipher,
+                                  const std::string& data_dir, replicated_log replicated, const runtime::clock& time,
+                                  std::function<backup_region()> region) {
+  auto take_cut = [&store, &time, data_dir, replicated = std::move(replicated),
+                   region = std::move(region)](const std::stop_token& stop) {
+    auto cut = take_archive_cut(store, replicated, time.now(), stop);
+    if (cut) cut->beside = files_beside_log(data_dir, region());
+    return cut;
+  };
+  return {store.log.get(), std::move(cipher), std::move(take_cut),
+          [data_dir](timestamp until) { doctor::record_backup(data_dir, until); }};
 }
 
 json::object summary_of(const storage::backup_manifest& backup) {

@@ -19,6 +19,10 @@ namespace bv::runtime {
 class node;
 }
 
+namespace bv::storage {
+struct log_source;
+}
+
 namespace bv::tools {
 
 /// Of a log that is replicated.
@@ -65,6 +69,11 @@ std::unique_ptr<admin::operation> make_backup_operation(const storage::store& st
                                                         const runtime::clock& time,
                                                         backup_target target = backup_target::outside_data_dir,
                                                         backup_region region = {});
+
+/// For incremental backups. A single node needs `replicated` too, for its closed time. The references must outlive it.
+storage::log_source log_source_of(const storage::store& store, std::shared_ptr<const storage::file_cipher> cipher,
+                                  const std::string& data_dir, replicated_log replicated, const runtime::clock& time,
+                                  std::function<backup_region()> region);
 
 /// What people and scripts want to know of a backup: when it was
 /// made, by what, how much is in it, and the cursor of its end.

@@ -66,7 +66,8 @@ constexpr const char* enabling_configs[] = {
     "region = {name = 'e', number = 0, deployment = 'd', starts_as = 'primary', nodes = ['a:1'], certificate = 'c', "
     "key = 'k', authority = 'a'}",
     "tracing = {otlp_endpoint = 'https://a.example', zipkin_endpoint = 'https://b.example'}",
-    "backup = {url = 's3://bucket', schedule = '0 3 * * *', zone = 'Europe/Rome', access_key_id = 'env:A', "
+    "backup = {url = 's3://bucket', schedule = '0 3 * * *', zone = 'Europe/Rome', continuous = true, access_key_id = "
+    "'env:A', "
     "secret_access_key = 'env:B'}",
     R"(vault = {url = 'https://v.example', token = 'env:T'}
        mail = {smtp = 'smtp://m.example:25', user = 'u'}

@@ -64,6 +64,8 @@ TEST_CASE("ignored settings: each rule reports a key with its place and reason")
       {"[tracing] zipkin_headers", "tracing = {otlp_endpoint = 'http://a', zipkin_headers = 'env:H'}"},
       {"[backup] keep", "backup.keep = 1"},
       {"[backup] zone", "backup.zone = 'Europe/Rome'"},
+      {"[backup] interval_ms", "backup = {url = 's3://bucket', interval_ms = 1000}"},
+      {"[backup] region", "backup = {url = '/mnt/backups', region = 'eu-west-1'}"},
       {"[backup] keep_days", "backup = {url = 's3://bucket', keep = 0, keep_days = 1}"},
       {"[backup] authority", "backup = {endpoint = 'http://localhost', authority = 'a'}"},
       {"[backup] insecure", "backup = {endpoint = 'https://a.example', insecure = true}"},

@@ -1,0 +1,29 @@
+// The arguments and the result of the admin operation `upload-backup`.
+#pragma once
+
+#include <boost/json/object.hpp>
+#include <string>
+
+#include "protocols/admin/operation.hpp"
+#include "protocols/s3/chain_writer.hpp"
+#include "protocols/s3/settings.hpp"
+
+namespace bv::s3 {
+
+struct upload_request {
+  location place;  ///< the node's `[backup] url`, or a folder
+  bool is_incremental = false;
+  boost::json::object arguments;  ///< for the operation `backup`
+};
+
+/// Error `bad_arguments`.
+result<upload_request> parse_upload_request(const boost::json::object& arguments, const settings& chosen);
+
+/// With the rate of checked `arguments`, or else that of the settings. `context.progress` may be empty.
+storage::backup_task upload_task(const boost::json::object& arguments, const settings& chosen,
+                                 const admin::running& context);
+
+/// The keys of the result of `backup`, for the whole chain.
+boost::json::object summary_of(const increment& added, const location& place, const std::string& program);
+
+}  // namespace bv::s3

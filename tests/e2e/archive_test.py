@@ -1,0 +1,220 @@
+"""Incremental and continuous backups of real nodes, in a folder and on a mock S3 server."""
+# covers: protocols/s3/upload_request.cpp
+import os
+import secrets
+import shutil
+import threading
+import unittest
+from datetime import datetime, timezone
+from pathlib import Path
+
+from bv_node import eventually, long_only
+from metrics_test import metrics_of
+from mock_s3 import MockS3, rejection
+from s3_backup_test import warnings_of
+from s3_cases import TIMEOUT_S, S3Cases, lamp
+
+CONTINUOUS = {"BV_BACKUP_CONTINUOUS": "true", "BV_BACKUP_INTERVAL_MS": 100}
+
+
+def now():
+    return datetime.now(timezone.utc)
+
+
+class ArchiveCases:
+    node, admin, add_mug, cart, listed = S3Cases.node, S3Cases.admin, S3Cases.add_mug, S3Cases.cart, S3Cases.listed
+
+    def chains(self):
+        return [backup for backup in self.admin("backups", "--from", self.url)["backups"] if backup["state"] == "complete"]
+
+    def wait_until_archived(self):
+        """Returns the chain that has reached the time of the call, and that time."""
+        moment = now()
+        return eventually("the archive reaches the present", lambda: next(
+            (chain for chain in self.chains()[::-1] if chain["segments"] and datetime.fromisoformat(chain["restorable_until"]) > moment), None),
+            TIMEOUT_S, 0.1), moment.isoformat()
+
+    def back_up(self, node, *options, code=0):
+        return self.admin("backup", "--data-dir", node.folder / "data", "--to", self.url, *options, code=code)
+
+    def restored_cart(self, *options, **settings):
+        copy = self.node(f"copy-{secrets.token_hex(4)}", BV_BACKUP_URL="", **settings)
+        self.admin("restore", "--from", f"{self.url}/latest", "--data-dir", copy.folder / "data", *options)
+        self.assertEqual(list(copy.folder.glob("data.*")), [])
+        cart = self.cart(copy.start())
+        copy.kill()
+        return cart
+
+    def test_a_lost_node_is_restored_to_its_end_and_to_an_idle_time_of_an_earlier_chain(self):
+        keys = self.folder / "keys"
+        keys.write_text(secrets.token_hex(32) + "\n")
+        encrypted, key = {"BV_STORAGE_ENCRYPTION_KEY_FILE": keys}, ("--encryption-key-file", keys)
+        node = self.node(**CONTINUOUS, **encrypted).start()
+        self.wait_until_archived()
+        self.add_mug(node, "first")
+        earlier = self.cart(node)
+        eventually("an idle node adds no segments", lambda: self.wait_until_archived()[0]["segments"] == self.wait_until_archived()[0]["segments"])
+        chain, idle_time = self.wait_until_archived()
+        self.assertEqual(self.admin("restore", "--from", chain["url"], "--verify-only", "--until", idle_time, *key)["events_left_out"], 0)
+        self.add_mug(node, "second")
+        base = self.back_up(node)
+        self.add_mug(node, "third")
+        self.assertEqual(self.wait_until_archived()[0]["url"], base["folder"])
+        latest = self.cart(node)
+        self.assertEqual(warnings_of(node), [])
+        node.kill()
+
+        self.assertIn("data_encrypted", self.admin("verify", "--from", f"{self.url}/latest", code=2))
+        self.assertIn("beyond_backup", self.admin("restore", "--from", f"{self.url}/latest", "--verify-only", "--until", now().isoformat(), code=2))
+        self.assertEqual(self.restored_cart(*key, **encrypted), latest)
+        self.assertEqual(self.restored_cart(*key, "--until", idle_time, **encrypted), earlier)
+        self.assertIn(chain["url"], self.notes)
+
+
+class folder_archive_test(ArchiveCases, unittest.TestCase):
+    endpoint = ""
+
+    def setUp(self):
+        S3Cases.setUp(self)
+        self.archive = self.folder / "archive"
+        self.archive.mkdir()
+        self.url = str(self.archive)
+        self.variables = {"BV_BACKUP_URL": self.url, "TMPDIR": self.variables["TMPDIR"]}
+
+    def size_bytes(self):
+        return sum(path.stat().st_size for path in self.archive.rglob("*") if path.is_file())
+
+    def test_an_increment_after_one_percent_of_new_data_writes_under_three_percent(self):
+        self.archive.rmdir()
+        node = self.node(BV_BACKUP_URL="").start()
+
+        def create_products(numbers):
+            with node.connect() as connection:
+                for number in numbers:
+                    self.assertTrue(connection.request("POST", f"/api/actors/product/L-{number}/create", lamp(f"L-{number}"), "admin").ok)
+
+        create_products(range(300))
+        base, size_bytes = self.back_up(node, "--incremental"), self.size_bytes()
+        create_products(range(300, 303))
+        added = self.back_up(node, "--incremental")
+        self.assertEqual((base["incremental"], added["incremental"], added["folder"]), (False, True, base["folder"]))
+        self.assertEqual(added["written_bytes"], self.size_bytes() - size_bytes)
+        self.assertLess(added["written_bytes"], 0.03 * base["written_bytes"])
+        verified = self.admin("verify", "--from", self.archive)
+        self.assertEqual([verified[key] for key in ("events", "cursor", "size_bytes")], [added[key] for key in ("events", "cursor", "size_bytes")])
+        self.assertEqual(self.admin("restore", "--from", self.archive, "--verify-only", "--through", added["cursor"])["events"], added["events"])
+        self.assertIn("backup_inside_data_dir", self.admin("backup", "--data-dir", node.folder / "data", "--to", node.folder / "data" / "a",
+                                                           "--incremental", code=2))
+
+    def test_a_missing_or_damaged_segment_is_named_and_the_time_before_it_is_restored(self):
+        node, carts, ends = self.node().start(), [], []
+        for number in range(4):
+            self.add_mug(node, str(number))
+            carts.append(self.cart(node))
+            ends.append(self.back_up(node, "--incremental"))
+        _, second, third = sorted(Path(ends[0]["folder"]).glob("segments/*.cut"))
+        content = second.read_bytes()
+        second.write_bytes(content[:-1] + bytes([content[-1] ^ 1]))
+        self.assertRegex(self.admin("verify", "--from", self.archive, code=1), f"backup_damaged.*{second.name}|{second.name}.*backup_damaged")
+        second.unlink()
+        message = self.admin("restore", "--from", self.archive, "--data-dir", self.folder / "new", code=1)
+        self.assertIn(f"segment 2 is missing; the files before it reach --until {ends[1]['created_at']}", message)
+        self.assertEqual(list(self.folder.glob("new*")), [])
+        self.assertEqual(self.restored_cart("--until", ends[1]["created_at"]), carts[1])
+        second.write_bytes(content)
+        third.unlink()
+        self.assertIn("segment 3 is missing", self.admin("verify", "--from", self.archive, code=1))
+        self.assertFalse(self.back_up(node, "--incremental")["incremental"], "a broken chain gets a new base")
+
+    def test_an_unmounted_folder_is_reported_and_not_created_and_the_chain_then_continues(self):
+        node = self.node(**CONTINUOUS).start()
+        chain, _ = self.wait_until_archived()
+        eventually("the base is complete", lambda: not metrics_of(node)["bv_backup_running"])
+        self.archive.rename(self.folder / "away")
+        self.add_mug(node, "first")
+        eventually("the node warns", lambda: "backup_failing" in warnings_of(node) and metrics_of(node)["bv_backup_lag_seconds"] > 0.5)
+        self.assertIn("mount its file system", self.back_up(node, "--incremental", code=1))
+        self.assertFalse(self.archive.exists())
+        (self.folder / "away").rename(self.archive)
+        self.assertEqual(self.wait_until_archived()[0]["url"], chain["url"])
+        eventually("the warning ends", lambda: not warnings_of(node))
+
+        shutil.rmtree(self.archive.rename(self.folder / "away"))
+        self.archive.mkdir()
+        self.assertNotEqual(self.wait_until_archived()[0]["url"], chain["url"])
+        self.assertEqual(self.restored_cart(), self.cart(node))
+
+    def test_retention_deletes_whole_chains_but_not_the_chain_of_another_cluster(self):
+        node = self.node(**CONTINUOUS, BV_BACKUP_KEEP=1).start()
+        first, _ = self.wait_until_archived()
+        eventually("the base is complete", lambda: not metrics_of(node)["bv_backup_running"])
+        self.add_mug(node, "first")
+        second = self.back_up(node)["folder"]
+        self.assertEqual([str(path) for path in self.archive.iterdir()], [second], first)
+
+        other = self.node("other", **CONTINUOUS, BV_BACKUP_KEEP=1).start()
+        for key in ("a", "b", "c"):
+            self.add_mug(other, key)
+        eventually("the other node has its own chain", lambda: len(self.chains()) == 2 and not metrics_of(other)["bv_backup_running"], TIMEOUT_S)
+        others = self.back_up(other)["folder"]
+        self.assertEqual([chain["url"] for chain in self.chains()], [second, others])
+        node.kill()
+        node.start()
+        self.assertEqual(eventually("a warning", lambda: node.log_line("another cluster writes to the backup storage"))["code"], "backup_target_shared")
+        self.assertEqual([self.back_up(each, "--incremental")["folder"] for each in (node, other)], [second, others])
+
+    @long_only
+    def test_a_restored_node_starts_a_new_chain(self):
+        node = self.node(**CONTINUOUS).start()
+        self.add_mug(node, "first")
+        before, _ = self.wait_until_archived()
+        node.kill()
+        shutil.rmtree(node.folder / "data")
+        self.admin("restore", "--from", f"{self.url}/latest", "--data-dir", node.folder / "data")
+        self.add_mug(node.start(), "second")
+        self.assertGreater(self.wait_until_archived()[0]["epoch"], before["epoch"])
+        self.assertEqual(self.restored_cart(), self.cart(node))
+
+
+class s3_archive_test(ArchiveCases, unittest.TestCase):
+    def setUp(self):
+        self.storage = MockS3()
+        self.addCleanup(self.storage.close)
+        self.endpoint = self.storage.endpoint
+        S3Cases.setUp(self)
+
+    def test_a_node_that_is_killed_during_an_upload_continues_its_chain(self):
+        node = self.node(**CONTINUOUS).start()
+        chain, _ = self.wait_until_archived()
+        for suffix in (".cut", "/head"):
+            reached, released = threading.Event(), threading.Event()
+            self.addCleanup(released.set)
+
+            def hang(method, key, suffix=suffix, reached=reached, released=released):
+                if method == "PUT" and key.endswith(suffix) and not reached.is_set():
+                    reached.set()
+                    released.wait()  # it takes effect after the next process has continued the chain
+
+            self.storage.intercept = hang
+            self.add_mug(node, suffix[1:])
+            self.assertTrue(reached.wait(TIMEOUT_S))
+            node.kill()
+            self.admin("verify", "--from", chain["url"])
+            self.add_mug(node.start(), os.urandom(4).hex())
+            self.wait_until_archived()
+            released.set()
+        self.assertEqual(self.listed(), [chain["url"]])
+        self.assertEqual(self.restored_cart(), self.cart(node))
+
+    @long_only
+    def test_an_outage_becomes_a_warning_of_lag(self):
+        node = self.node(**CONTINUOUS).start()
+        self.wait_until_archived()
+        self.storage.intercept = lambda method, key: rejection(403, "AccessDenied") if method == "PUT" else None
+        eventually("the warning", lambda: "backup_lagging" in warnings_of(node), TIMEOUT_S, 0.5)
+        self.storage.intercept = lambda method, key: None
+        eventually("the warnings end", lambda: not warnings_of(node))
+
+
+if __name__ == "__main__":
+    unittest.main(verbosity=2)

@@ -150,13 +150,13 @@ backup_cut read_cut(const members& json, const std::vector<shard_extent>& shards
   return cut;
 }
 
-chain_anchor read_anchor(const members& json, std::size_t shard_count) {
+std::optional<chain_anchor> read_anchor(const members& json, std::size_t shard_count) {
   chain_anchor anchor{{}, json.truth("encrypted")};
   json.each("shards", [&](const members& shard) {
     const auto digits = shard.text("stamp");  // many JSON tools would round a number of this size
     std::from_chars(digits.data(), digits.data() + digits.size(), anchor.stamps.emplace_back().ns);
   });
-  if (anchor.stamps.size() != shard_count) json.ok = false;
+  if (anchor.stamps.size() != shard_count) return std::nullopt;  // verification reports the shards
   return anchor;
 }
 

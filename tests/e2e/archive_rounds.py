@@ -14,7 +14,8 @@ from contextlib import closing, contextmanager
 from datetime import datetime, timezone
 from pathlib import Path
 
-from backup_cut_rounds import FUNDS, RECEIVER, SETTINGS, SHARDS, WALLETS, balances, check_transfers, fund_wallets, ledger, transfer
+from backup_cut_rounds import (FUNDS, RECEIVER, SETTINGS, SHARDS, WALLETS, balances, check_transfers, fund_wallets, ledger, running_cluster,
+                               transfer)
 from backup_test import said
 from bv_node import IS_SHORT, Node, eventually, temporary_folder
 from cluster import Cluster
@@ -132,7 +133,12 @@ def main():
         backups = [backup for backup in said("backups", "--from", archive)["backups"] if backup["state"] == "complete"]
         for backup in backups:
             said("verify", "--from", backup["url"])
-        check_restore(archive, transfers)
+        if IS_SHORT:
+            check_restore(archive, transfers)
+        else:
+            with running_cluster(Path(folder) / "restored", archive / "latest") as nodes:
+                transfers.check(nodes[1], time.time())
+                check_transfers(nodes[1])
         for number in range(restores):
             moment = random.uniform(*periods[number % len(periods)])
             try:

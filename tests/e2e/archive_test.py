@@ -1,16 +1,19 @@
 """Incremental and continuous backups of real nodes, in a folder and on a mock S3 server."""
 # covers: protocols/s3/upload_request.cpp
+import contextlib
 import os
 import secrets
 import shutil
+import subprocess
 import threading
 import unittest
 from datetime import datetime, timezone
 from pathlib import Path
 
-from bv_node import eventually, long_only
+from bv_node import FIXTURE_LUA, eventually, long_only
 from metrics_test import metrics_of
 from mock_s3 import MockS3, rejection
+from retention_test import SHORT
 from s3_backup_test import warnings_of
 from s3_cases import TIMEOUT_S, S3Cases, lamp
 
@@ -160,8 +163,52 @@ class folder_archive_test(ArchiveCases, unittest.TestCase):
         self.assertEqual([chain["url"] for chain in self.chains()], [second, others])
         node.kill()
         node.start()
-        self.assertEqual(eventually("a warning", lambda: node.log_line("another cluster writes to the backup storage"))["code"], "backup_target_shared")
+        warning = eventually("a warning", lambda: node.log_line("another cluster writes to the backup storage"))
+        self.assertEqual(warning["code"], "backup_target_shared")
         self.assertEqual([self.back_up(each, "--incremental")["folder"] for each in (node, other)], [second, others])
+
+    def test_a_segment_brings_the_contracts_of_a_later_deployment(self):
+        node = self.node().start()
+        base = Path(self.back_up(node, "--incremental")["folder"])
+        node.stop()
+        extended = self.folder / "extended.lua"
+        extended.write_text(FIXTURE_LUA.read_text().replace("cleared = {},", 'cleared = {reason = {"text", since = 2}},', 1))
+        node.settings["BV_LUA_FILES"] = extended
+        self.add_mug(node.start(), "first")
+        self.assertTrue(self.back_up(node, "--incremental")["incremental"])
+        self.admin("restore", "--from", base, "--data-dir", self.folder / "new")
+        contracts = [(folder / "contracts").read_bytes() for folder in (base, self.folder / "new", node.folder / "data")]
+        self.assertEqual([each == contracts[2] for each in contracts], [False, True, True])
+        self.assertEqual(self.restored_cart(BV_LUA_FILES=extended), self.cart(node))
+
+    @long_only
+    def test_a_chain_that_retention_has_overtaken_gets_a_new_base_which_is_continued(self):
+        node = self.node(**SHORT).start()
+        self.back_up(node, "--incremental")
+        self.add_mug(node, "first")
+        eventually("the event is dropped", lambda: node.request("GET", "/api/events").status == 404, TIMEOUT_S)
+        self.assertFalse(self.back_up(node, "--incremental")["incremental"])
+        node.stop()
+        node.settings["BV_RETENTION_KEEP"] = ""
+        self.add_mug(node.start(), "second")
+        self.assertTrue(self.back_up(node, "--incremental")["incremental"])
+        self.assertEqual(self.restored_cart(), self.cart(node))
+
+    @long_only
+    def test_a_full_folder_is_reported_and_the_chain_then_continues(self):
+        if subprocess.run(["mount", "-t", "tmpfs", "-o", "size=4m", "bv-e2e", self.archive], capture_output=True).returncode:
+            self.skipTest("mounting a small file system is not permitted here")
+        self.addCleanup(subprocess.run, ["umount", "-l", self.archive], capture_output=True)
+        node = self.node().start()
+        base = self.back_up(node, "--incremental")
+        with contextlib.suppress(OSError):
+            (self.archive / "ballast").write_bytes(bytes(4 << 20))
+        self.add_mug(node, "first")
+        self.assertIn("disk_full", self.back_up(node, "--incremental", code=1))
+        self.assertEqual(self.admin("verify", "--from", self.archive)["events"], base["events"])
+        (self.archive / "ballast").unlink()
+        self.assertEqual(self.back_up(node, "--incremental")["folder"], base["folder"])
+        self.assertEqual(self.restored_cart(), self.cart(node))
 
     @long_only
     def test_a_restored_node_starts_a_new_chain(self):

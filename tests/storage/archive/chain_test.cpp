@@ -150,7 +150,7 @@ TEST_CASE("archive: every changed byte of a segment is found") {
     CHECK(decode_segment_header(name, changed).error().code == "backup_damaged");
   }
   auto renamed = name;
-  renamed.until = end_of_time;
+  renamed.until = timestamp{1};
   CHECK(decode_segment_header(renamed, file).error().message == "segment 1 was renamed");
 }
 

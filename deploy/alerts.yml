@@ -363,8 +363,17 @@ groups:
         labels: {severity: warning}
         annotations:
           runbook_url: "{{ $externalLabels.bitvelocity_docs }}docs/operating/runbooks.md#bitvelocitybackupfailing"
-          summary: Backups to S3 are failing
+          summary: Backups are failing
           description: The log of the node with bv_backup_failing has the reason. See docs/operating/backup-s3.md.
+
+      - alert: BitVelocityBackupLagging
+        expr: max by (job) (bv_warning{code="backup_lagging"}) == 1
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          runbook_url: "{{ $externalLabels.bitvelocity_docs }}docs/operating/runbooks.md#bitvelocitybackuplagging"
+          summary: The continuous backup is behind
+          description: The writes of the last bv_backup_lag_seconds are in no backup. See docs/operating/backup-continuous.md.
 
       # Only the uploading node knows that a long backup is still running, so all nodes must agree.
       - alert: BitVelocityBackupOverdue

@@ -158,12 +158,14 @@ tests:
           - {labels: '{alertname="BitVelocityConnectorDeadLetters", connector="outgoing"}', value: 1}
           - {labels: '{alertname="BitVelocityConnectorRejections", connector="incoming"}', value: 1}
 
-  - name: backups alert if they keep failing on any node, or are overdue on all nodes
+  - name: backups alert if they keep failing or lagging on any node, or are overdue on all nodes
     interval: 1m
     input_series:
       - {series: 'bv_backup_failing{job="failover", instance="a"}', values: 1x20 0x9}
       - {series: 'bv_backup_failing{job="failover", instance="b"}', values: 0x20 1x9}
       - {series: 'bv_backup_failing{job="brief", instance="a"}', values: 0x20 1x9}
+      - {series: 'bv_warning{job="behind", instance="a", code="backup_lagging"}', values: 1x30}
+      - {series: 'bv_warning{job="brief", instance="a", code="backup_lagging"}', values: _x28 1x2}
       - {series: 'bv_backup_overdue{job="late", instance="a"}', values: 1x30}
       - {series: 'bv_backup_overdue{job="late", instance="b"}', values: 1x30}
       - {series: 'bv_backup_overdue{job="running", instance="a"}', values: 0x30}
@@ -173,6 +175,7 @@ tests:
         eval_time: 30m
         exp_samples:
           - {labels: '{alertname="BitVelocityBackupFailing", job="failover"}', value: 1}
+          - {labels: '{alertname="BitVelocityBackupLagging", job="behind"}', value: 1}
           - {labels: '{alertname="BitVelocityBackupOverdue", job="late"}', value: 1}
 
   - name: a node that keeps losing spans has one alert, and a single burst has none

@@ -73,7 +73,7 @@ class helm_test(ControlPlaneCase):
 
     def test_the_api_server_accepts_the_ingress_the_zones_and_the_restore_container(self) -> None:
         self.install("ingress.enabled=true", "ingress.tlsSecret=shop-tls", "spreadZones=true", "restore.from=s3://backups/shop/latest",
-                     "env[0].name=AWS_REGION", "env[0].value=eu-west-1")
+                     "backup.url=s3://backups/new", "env[0].name=AWS_REGION", "env[0].value=eu-west-1")
         ingress = self.namespace.ingresses()["bv"]["spec"]
         self.assertEqual(ingress["tls"], [{"hosts": ["shop.example"], "secretName": "shop-tls"}])
         backend = ingress["rules"][0]["http"]["paths"][0]["backend"]["service"]
@@ -82,6 +82,7 @@ class helm_test(ControlPlaneCase):
         self.assertEqual([rule["topologyKey"] for rule in pod["topologySpreadConstraints"]], ["topology.kubernetes.io/zone"])
         self.assertEqual([container["name"] for container in pod["initContainers"]], ["keys", "restore"])
         self.assertIn({"name": "AWS_REGION", "value": "eu-west-1"}, pod["initContainers"][1]["env"])
+        self.assertIn({"name": "BV_BACKUP_CONTINUOUS", "value": "true"}, pod["containers"][0]["env"])
 
 
 if __name__ == "__main__":

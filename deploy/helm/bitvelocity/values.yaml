@@ -58,6 +58,11 @@ ingress:
   # Name of the secret with the host's certificate. Leave it empty if an annotation names the certificate.
   tlsSecret: ""
 
+# Continuous backups lose at most a minute if all volumes fail. See docs/operating/backup-continuous.md.
+backup:
+  # s3://BUCKET/PREFIX with its endpoint and credentials in env, or a shared directory in extraVolumeMounts.
+  url: ""
+
 # Starts a new release from a backup. Clear it once the pods are ready.
 restore:
   # s3://BUCKET/PREFIX/latest, or a directory in extraVolumeMounts.

@@ -124,6 +124,10 @@ spec:
             {{- end }}
             - {name: BV_CLUSTER_CERTIFICATE, value: "/run/secrets/cluster/$(BV_NODE_ID).crt"}
             - {name: BV_CLUSTER_KEY, value: "/run/secrets/cluster/$(BV_NODE_ID).key"}
+            {{- with (.Values.backup).url }}
+            - {name: BV_BACKUP_URL, value: {{ quote . }}}
+            - {name: BV_BACKUP_CONTINUOUS, value: "true"}
+            {{- end }}
             {{- if (.Values.payments).allowMock }}
             - {name: BV_PAYMENTS_ALLOW_MOCK, value: "true"}
             {{- end }}

@@ -14,6 +14,7 @@ import unittest
 from contextlib import ExitStack
 from pathlib import Path
 
+from archive_test import ArchiveCases
 from bv_node import ROOT, eventually, temporary_folder
 from chaos_test import why_no_namespaces
 from cluster import admin
@@ -43,7 +44,7 @@ def put(path, body=b""):
 
 @unittest.skipUnless(WEED, "SeaweedFS is missing: `tools/test --group conda` fetches it with micromamba")
 @unittest.skipUnless(IS_ISOLATED, "SeaweedFS needs a network namespace, which this user or machine cannot create")
-class s3_seaweedfs_test(S3Cases, unittest.TestCase):
+class s3_seaweedfs_test(S3Cases, ArchiveCases, unittest.TestCase):
     endpoint = f"http://{ADDRESS}"
 
     @classmethod

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "runtime/random.hpp"
+#include "tests/runtime/log/mixed_log.hpp"
 #include "tests/runtime/node_world.hpp"
 #include "tests/storage/batches.hpp"
 

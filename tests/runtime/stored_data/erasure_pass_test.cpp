@@ -6,6 +6,7 @@
 #include "runtime/random.hpp"
 #include "runtime/upgrading.hpp"
 #include "tests/roots.hpp"
+#include "tests/runtime/log/mixed_log.hpp"
 #include "tests/runtime/stored_data/purse_world.hpp"
 #include "tests/storage/batches.hpp"
 

@@ -51,7 +51,6 @@ fmt_dep = dependency('fmt')
 toml_dep = dependency('tomlplusplus')
 cli11_dep = dependency('CLI11')
 xxhash_dep = dependency('libxxhash')
-zstd_dep = dependency('libzstd')
 raft_dep = dependency('raft')
 re2_dep = dependency('re2')
 icu_dep = [dependency('icu-uc'), dependency('icu-i18n')]

@@ -70,6 +70,8 @@ class log_db {
   result<void> sync();
   /// Moves everything into files that need no replay at the next start.
   result<void> flush();
+  /// For the sizes of its files.
+  [[nodiscard]] rocksdb::DB& rocks() { return *db_; }
   /// How its files are written.
   [[nodiscard]] const file_access& access_to_files() const { return access_; }
   /// As with_live_files(). Any thread.

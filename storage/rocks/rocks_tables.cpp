@@ -131,7 +131,32 @@ class rocks_tables final : public table_store {
 
   std::uint64_t rows_written() const override { return db_->table_rows_written(); }
 
+  result<derived_sizes> measure() const {
+    derived_sizes sizes{.tables = {}, .other_file_bytes = file_bytes("", "d") + file_bytes("e", "\xff")};
+    BV_ASSIGN(const auto all, names());
+    for (const auto& name : all) {
+      BV_ASSIGN(const auto number, number_at("n" + name));
+      if (number == 0) continue;  // it has just been dropped
+      const auto first = row_prefix(number), until = row_prefix(number + 1);
+      sizes.tables.push_back({name, file_bytes(first, until)});
+      auto options = walk_options();
+      options.read_tier = rocksdb::kMemtableTier;
+      bounded_iterator row(db_->db(), db_->db().DefaultColumnFamily(), first, until, options);
+      for (row.SeekToFirst(); row.Valid(); row.Next())
+        sizes.tables.back().memory_bytes += row.key().size() + row.value().size();
+      BV_TRY(checked(row.status(), "can't measure table " + name));
+    }
+    return sizes;
+  }
+
  private:
+  std::uint64_t file_bytes(const bytes& first, const bytes& until) const {
+    const rocksdb::Range range(first, until);
+    std::uint64_t size_bytes = 0;
+    db_->db().GetApproximateSizes(&range, 1, &size_bytes).PermitUncheckedError();
+    return size_bytes;
+  }
+
   result<std::uint32_t> number_at(const std::string& key) const {
     std::string value;
     const auto status = db_->db().Get({}, key, &value);
@@ -149,6 +174,10 @@ class rocks_tables final : public table_store {
 
 std::unique_ptr<table_store> make_rocks_tables(std::shared_ptr<derived_db> db) {
   return std::make_unique<rocks_tables>(std::move(db));
+}
+
+result<derived_sizes> measure_rocks_tables(const table_store& tables) {
+  return dynamic_cast<const rocks_tables&>(tables).measure();
 }
 
 }  // namespace bv::storage

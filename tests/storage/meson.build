@@ -8,5 +8,5 @@ unit_tests += {'storage': {'program': 'storage', 'suite': 'storage', 'timeout': 
     'backup/restore_point_test.cpp',
     'backup/verify_test.cpp', 'rocks/background_watch_test.cpp', 'rocks/crash_test.cpp', 'rocks/log_db_test.cpp',
     'rocks/rocks_journal_inline_test.cpp', 'rocks/rocks_journal_test.cpp', 'rocks/rocks_store_test.cpp',
-    'directory/opening_rules_test.cpp', 'rocks/files/inventory_test.cpp',
+    'directory/opening_rules_test.cpp', 'usage/log_sample_test.cpp', 'rocks/files/inventory_test.cpp',
     'rocks/memtable/memtable_test.cpp', 'rocks/files/crc32c_test.cpp', 'rocks/files/rewrite_test.cpp', 'rocks/files/wal_test.cpp')}}

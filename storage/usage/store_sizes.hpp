@@ -1,0 +1,27 @@
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+
+#include "storage/store.hpp"
+
+namespace bv::storage {
+
+/// What the data files of a store hold, from RocksDB's metadata. Write-ahead logs are not included.
+struct store_sizes {
+  std::uint64_t batch_bytes = 0;   ///< of log/
+  std::uint64_t cursor_bytes = 0;  ///< of log/: cursors, their history, and votes
+  /// Of log/: replaced batches that a compaction has found, in files that have not been rewritten yet.
+  std::uint64_t unreclaimed_bytes = 0;
+  std::uint64_t entity_bytes = 0;      ///< of derived/: the entity index, snapshots and timers
+  std::uint64_t all_tables_bytes = 0;  ///< of derived/
+  /// By table: its part of the files, and its rows that are still only in memory.
+  std::map<std::string, std::uint64_t> table_bytes;
+};
+
+/// Reads the memtables and a few index blocks per table, and writes nothing. Blocks. A store in memory has no files, so
+/// all its sizes are 0. Errors: those of reading a table.
+result<store_sizes> measure_store(store& measured);
+
+}  // namespace bv::storage

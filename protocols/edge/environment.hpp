@@ -58,6 +58,8 @@ struct environment {
   bool is_passive = false;
   /// The status of the node's region, as JSON. Null: the node has no `[region]`. Threads: any; does not block.
   std::function<std::string()> region_report = {};
+  /// The node's disk use, as JSON. Null: there is no data directory. Threads: any, once the node serves; blocks.
+  std::function<result<std::string>()> usage_report = {};
   std::vector<std::string> apps = {};  ///< the applications that are on (`[node] apps`)
   /// Prefixes of the principals that applications authenticate. No external issuer may assert such a principal.
   std::vector<std::string> reserved_principal_prefixes = {};

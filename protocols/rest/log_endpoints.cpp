@@ -211,6 +211,25 @@ class region_endpoint final : public endpoint {
   const std::function<std::string()> report_;
 };
 
+class usage_endpoint final : public endpoint {
+ public:
+  usage_endpoint(const environment& around, std::function<result<std::string>()> report)
+      : around_(around), report_(std::move(report)) {}
+
+  void serve(const call& received) const override {
+    if (const auto allowed = around_.door.entities().allow(received.answer.who(), edge::element::cluster()); !allowed)
+      return received.answer.fail(allowed.error());
+    http::answer_from_worker(around_.blocking, received.answer, [report = report_]() -> result<response> {
+      BV_ASSIGN(auto body, report());
+      return uncached(http::json_response(200, std::move(body)));
+    });
+  }
+
+ private:
+  const environment& around_;
+  const std::function<result<std::string>()> report_;
+};
+
 }  // namespace
 
 std::unique_ptr<endpoint> make_history_endpoint(const environment& around) {
@@ -227,6 +246,9 @@ std::unique_ptr<endpoint> make_cluster_endpoint(const environment& around) {
 }
 std::unique_ptr<endpoint> make_region_endpoint(const environment& around, std::function<std::string()> report) {
   return std::make_unique<region_endpoint>(around, std::move(report));
+}
+std::unique_ptr<endpoint> make_usage_endpoint(const environment& around, std::function<result<std::string>()> report) {
+  return std::make_unique<usage_endpoint>(around, std::move(report));
 }
 
 }  // namespace bv::rest

@@ -31,4 +31,7 @@ std::unique_ptr<endpoint> make_cluster_endpoint(const environment& around);
 /// GET /api/bv/region. It needs the same permission as the cluster's status.
 std::unique_ptr<endpoint> make_region_endpoint(const environment& around, std::function<std::string()> report);
 
+/// GET /api/bv/usage, with the same permission. `report` runs on a worker thread.
+std::unique_ptr<endpoint> make_usage_endpoint(const environment& around, std::function<result<std::string>()> report);
+
 }  // namespace bv::rest

@@ -100,7 +100,8 @@ class rejections_test(AccessCase):
                 self.assertEqual(code, "scope_missing", (way, wish))
                 walked.add(way)
         self.assertEqual(walked, {name for ways in WAYS.values() for name in ways})
-        self.assertEqual(self.node.request("GET", "/api/cluster", headers={"Authorization": "Bearer " + token("boss")}).status, 403)
+        for path in ("/api/cluster", "/api/bv/usage"):
+            self.assertEqual(self.node.request("GET", path, headers={"Authorization": "Bearer " + token("boss")}).status, 403)
         self.assertEqual(self.events(), before)
 
     def test_a_stranger_with_every_scope_gets_at_nothing_of_hers(self) -> None:

@@ -12,7 +12,7 @@ bare_tests = ['ca_test', 'caf_gateway_test', 'changed_rules_test', 'cluster_rest
   'listeners_test', 'lua_workflow_test', 'members_test', 'metrics_test', 'node_test', 'people_test', 'read_models_test', 'region_test', 'repl_test',
   'retention_test', 'runs_test', 's3_backup_test', 'saga_faults_test', 'saga_signals_test', 'schedules_test', 'services_test', 'tls_test',
   'trace_context_test', 'trace_propagation_test', 'lua_access_test', 'optional_fields_test',
-  'upcasting_and_deletion_test', 'vault_test', 'websocket_test']
+  'upcasting_and_deletion_test', 'usage_test', 'vault_test', 'websocket_test']
 # What some runs leave out: what only measures, what has one thread, what takes minutes to do the same many times, and what looks at answers alone, on ways
 # through the node that others take as well.
 extra_suites = {'description_test': ['answers'], 'released_test': ['answers'], 'contracts_test': ['answers'],
@@ -96,6 +96,7 @@ foreach name, seconds : {
   'trace_context_test': 180,
   'trace_spans_test': 240,
   'upcasting_and_deletion_test': 120,
+  'usage_test': 300,
   'upgrade_test': 300,
   'vault_test': 180,
   'websocket_test': 180,

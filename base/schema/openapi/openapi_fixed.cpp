@@ -216,6 +216,31 @@ std::string_view fixed_schemas() {
     },
     "required": ["deployment", "epoch", "self", "nodes"]
   },
+  "BvSize": {
+    "type": "object", "description": "A type, a read model, or a directory with its parts.",
+    "properties": {
+      "name": {"type": "string"}, "bytes": {"type": "integer", "format": "int64"},
+      "growthBytesPerDay": {"type": "integer", "format": "int64", "description": "Absent while it is not known."},
+      "batchBytes": {"type": "integer", "format": "int64"}, "cursorBytes": {"type": "integer", "format": "int64"},
+      "unreclaimedBytes": {"type": "integer", "format": "int64"}, "readModelBytes": {"type": "integer", "format": "int64"},
+      "entityBytes": {"type": "integer", "format": "int64"}, "otherBytes": {"type": "integer", "format": "int64"},
+      "retention": {"type": "array", "items": {"type": "object"}, "description": "The rules of a type, each with `keepSeconds`."}
+    },
+    "required": ["bytes"]
+  },
+  "BvUsage": {
+    "type": "object",
+    "properties": {
+      "measuredAt": {"type": "string", "format": "date-time"}, "growthPeriodSeconds": {"type": "integer", "format": "int64"},
+      "disk": {"type": "object", "description": "The file system: `sizeBytes`, `freeBytes`, `growthBytesPerDay` and `daysUntilFull`."},
+      "log": {"$ref": "#/components/schemas/BvSize"}, "derived": {"$ref": "#/components/schemas/BvSize"},
+      "other": {"$ref": "#/components/schemas/BvSize"},
+      "sample": {"type": "object", "description": "How the log was read: `isEstimate`, `reads`, `failedReads` and `untypedBytes`."},
+      "types": {"type": "array", "items": {"$ref": "#/components/schemas/BvSize"}, "description": "Before compression, largest first."},
+      "readModels": {"type": "array", "items": {"$ref": "#/components/schemas/BvSize"}, "description": "Largest first."}
+    },
+    "required": ["measuredAt", "disk", "log", "derived", "other", "sample", "types", "readModels"]
+  },
   "Status": {"type": "object", "properties": {"status": {"type": "string"},
     "warnings": {"type": "array", "items": {"type": "string"}}}, "required": ["status"]}
 })json";
@@ -256,6 +281,11 @@ std::string_view fixed_paths() {
     "responses": {
       "200": {"description": "The regions as seen by this node.", "content": {"application/json": {"schema": {"$ref": "#/components/schemas/BvRegionStatus"}}}},
       "404": {"$ref": "#/components/responses/NotFound"}, "default": {"$ref": "#/components/responses/Failed"}}}},
+  "/api/bv/usage": {"get": {
+    "operationId": "getBvUsage", "tags": ["node"], "summary": "This node's disk use and its growth, by type and read model.",
+    "responses": {
+      "200": {"description": "A measurement from the last minute.", "content": {"application/json": {"schema": {"$ref": "#/components/schemas/BvUsage"}}}},
+      "default": {"$ref": "#/components/responses/Failed"}}}},
   "/api/cluster/read-models": {"get": {
     "operationId": "listNodeReadModels", "tags": ["node"], "summary": "The state of this node's read models.",
     "responses": {

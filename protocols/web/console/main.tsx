@@ -19,6 +19,7 @@ const places: Place[] = [
   { name: "Connectors", href: "/console/connectors", icon: "M9 3v5M15 3v5M6 8h12v3a6 6 0 0 1-12 0zM12 17v4" },
   { name: "Live events", href: "/console/events", icon: "M13 3L5 13.5h6L10 21l9-11h-6z" },
   { name: "Read models", href: "/console/read-models", icon: "M4 5h16v14H4zM4 10h16M10 10v9" },
+  { name: "Disk", href: "/console/disk", icon: "M4 6c0-3.3 16-3.3 16 0v12c0 3.3-16 3.3-16 0zM4 6c0 3.3 16 3.3 16 0M4 12c0 3.3 16 3.3 16 0" },
   { name: "Access", href: "/console/access", icon: "M12 3l7.5 3v5.5c0 4.5-3 8-7.5 9.5-4.5-1.5-7.5-5-7.5-9.5V6zM9 12l2.2 2.2L15.2 10" },
   { name: "Simulator", href: "/console/simulator", icon: "M4 12a8 8 0 1 0 2.5-5.8L4 8.5M4 4v4.5h4.5M12 8v4.5l3 1.5" },
 ];
@@ -41,6 +42,7 @@ const views = {
   "/connectors/:id": late(() => import("./connectors/connector_page").then((it) => it.ConnectorPage)),
   "/events": late(() => import("./live/events_page").then((it) => it.EventsPage)),
   "/read-models": late(() => import("./health/read_models_page").then((it) => it.ReadModelsPage)),
+  "/disk": late(() => import("./health/disk_page").then((it) => it.DiskPage)),
   "/access": late(() => import("./access/access_page").then((it) => it.AccessPage)),
   "/simulator": late(() => import("./simulator/simulator_page").then((it) => it.SimulatorPage)),
   "/search": late(() => import("./search_page").then((it) => it.SearchPage)),

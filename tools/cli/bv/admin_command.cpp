@@ -12,6 +12,7 @@
 #include "tools/cli/admin/read_models_command.hpp"
 #include "tools/cli/admin/reload_command.hpp"
 #include "tools/cli/admin/remote_backups.hpp"
+#include "tools/cli/admin/usage_command.hpp"
 #include "tools/cli/maintenance/accept_loss_command.hpp"
 #include "tools/cli/maintenance/doctor_command.hpp"
 #include "tools/cli/maintenance/log_check_command.hpp"
@@ -368,6 +369,8 @@ void add_admin_commands(CLI::App& app, invocation& call) {
   add_flight(*admin, place, call);
   add_log_check(*admin, place, call);
   add_read_models(*admin, place, call);
+  add_question(*admin, place, call, "usage", "Show a running node's disk use and its growth, by type and read model",
+               run_usage_command);
   add_backups(*admin, place, call);
   add_accept_loss(*admin, place, call);
   add_decrypt(*admin, call);

@@ -29,6 +29,7 @@ server_sources += files(
   'doctor_facts.cpp', 'doctor/advice.cpp', 'doctor/diagnosis.cpp', 'operations/doctor_operation.cpp',
   'doctor/fact_collector.cpp', 'doctor/file_facts.cpp', 'doctor/history.cpp', 'doctor/node_facts.cpp',
   'encryption/key_usage.cpp', 'operations/reencrypt_operation.cpp',
+  'usage/usage_history.cpp', 'usage/usage_meter.cpp', 'usage/usage_report.cpp',
   'telemetry/background_meter.cpp', 'telemetry/commit_meter.cpp', 'telemetry/flight_report.cpp',
   'telemetry/logging.cpp', 'telemetry/metrics.cpp', 'telemetry/metrics_page.cpp', 'telemetry/process_meter.cpp',
   'telemetry/readiness.cpp', 'telemetry/request_log.cpp',

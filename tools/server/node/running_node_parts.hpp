@@ -31,6 +31,7 @@
 #include "tools/server/node/telemetry/background_meter.hpp"
 #include "tools/server/node/telemetry/commit_meter.hpp"
 #include "tools/server/node/telemetry/readiness.hpp"
+#include "tools/server/node/usage/usage_meter.hpp"
 
 namespace bv::tools {
 
@@ -74,6 +75,7 @@ struct running_node::parts {
   std::shared_ptr<void> saga_queries;
   edge::worker_pool saga_query_thread{1, saga_queries_waiting_max};
   std::optional<background_meter> measured;
+  std::optional<usage_meter> disk_usage;
   std::unique_ptr<edge::stored_data> stored_data;
   std::optional<edge::door> door;              ///< what all protocols ask in place of the node
   std::unique_ptr<sagas::timer> between_goes;  ///< at the sample data; goes before the node

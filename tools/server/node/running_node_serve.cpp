@@ -139,6 +139,7 @@ edge::environment running_node::parts::surroundings() {
   around.ready = [this] { return ready->check(); };
   around.metrics = [this](edge::metrics_format format) { return metrics(format); };
   around.operations = [this] { return operations(); };
+  around.usage_report = [this] { return disk_usage->recent_report(); };
   around.warnings = [this] { return warnings(); };
   around.staging_backup = [this] { return backup(backup_target::anywhere); };
   for (const auto& client : outbound) around.page_values.merge(client->page_values());
@@ -187,6 +188,7 @@ std::vector<std::unique_ptr<admin::operation>> running_node::parts::operations()
   all.push_back(make_read_models_operation(node->read_models()));
   all.push_back(make_reencrypt_operation(config, cipher));
   all.push_back(make_doctor());
+  all.push_back(make_usage_operation(*disk_usage));
   protocols->offer(all);
   return all;
 }
@@ -198,6 +200,7 @@ std::string running_node::parts::metrics(edge::metrics_format format) {
   const auto add_others = [this](edge::metrics& page) {
     protocols->measure(page);
     rejections->measure(page);
+    disk_usage->add_metrics(page);
     measure_clock(supervisor.status(), page);
     measure_integrity(integrity_of(*node, cluster_node()), page);
     if (region) measure_region(region->site().status(), holds_payments(*node, hosted), page);

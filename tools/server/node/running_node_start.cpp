@@ -198,6 +198,7 @@ result<void> running_node::parts::make_node() {
   hosted.register_with(options);
   BV_TRY(check_retention(options.retention.rules, options.aggregates, options.projections));
   if (region) BV_TRY(region->site().configure(options));
+  disk_usage.emplace(store, options.shards, config.node.data_dir, options.retention.rules, time);
   node = std::make_unique<runtime::node>(actors.system(), store, time, std::move(options));
   if (region) {
     region->site().attach(*node);

@@ -11,6 +11,7 @@ import { Shown } from "../contracts/shown";
 import { bytes, counted, lasting, rounded } from "../measures";
 import { pollMs, usePolled } from "../../shared/pace";
 import { type Course, readCourse } from "./course";
+import { Figure } from "./figure";
 import "./health.css";
 import { type Trouble, troublesOf } from "./troubles";
 
@@ -32,14 +33,6 @@ function Verdict({ troubles: [worst, ...others], sagasKnown }: { troubles: Troub
     </section>
   );
 }
-
-const Figure = ({ name, value, note, href }: { name: string; value: string | undefined; note: string; href?: string }): JSX.Element => (
-  <li class="card figure">
-    <span class="small muted">{href ? <Link href={href}>{name}</Link> : name}</span>
-    <strong>{value ?? "…"}</strong>
-    <span class="small muted">{note}</span>
-  </li>
-);
 
 function Charts({ points, until }: Course): JSX.Element {
   const first = until - Math.max(points.length - 1, 0) * pollMs, clock = new Intl.DateTimeFormat(locale.value, { timeStyle: "medium", hourCycle: "h23" });
@@ -76,7 +69,7 @@ export function NowPage(): JSX.Element {
                 <Figure name="Rejections per second" value={recent && rounded(recent.rejected + recent.turnedAway)} note={`${rounded(recent?.turnedAway ?? 0)} overloaded or timed out`} />
                 <Figure name="Running sagas" href="/console/sagas" value={running && many(running)} note={parked ? `${many(parked)} parked` : "not known"} />
                 <Figure name="Lag" href="/console/read-models" value={counted(lag, "event")} note={lag ? `of ${slowest}` : "all read models are up to date"} />
-                <Figure name="Free disk" value={bytes(metrics.of("bv_disk_free_bytes"))} note={`the node uses ${bytes(metrics.of("bv_data_folder_bytes"))}`} />
+                <Figure name="Free disk" href="/console/disk" value={bytes(metrics.of("bv_disk_free_bytes"))} note={`the node uses ${bytes(metrics.of("bv_data_folder_bytes"))}`} />
               </ul>
               <Charts {...course.value!} />
               <Shown request={{ path: "/metrics" }} />

@@ -21,6 +21,7 @@ NAMES = ["journal", "encryption", "commands", "hot", "http", "access-http", "acc
          "memory-budget", "recovery", "recovery-hot", "fraud-score",
          "telemetry", "telemetry-cluster", "telemetry-storage", "telemetry-chart",
          "workflow", "workflow-resume", "chat", "chat-saturation", "chat-history", "feed", "feed-fan-out",
+         "disk-log", "disk-expired", "disk-steady", "disk-list", "disk-backup",
          "growth-entities", "growth-shards", "growth-state", "growth-journal", "growth-history", "growth-rare", "cluster-throughput", "cluster-latency", "cluster-failover", "cluster-idle", "cluster-transfer", "cluster-region", "sim"]
 FIRST_OF_EACH_FAMILY = [next(names) for _, names in groupby(NAMES, lambda name: name.partition("-")[0])]
 KEYS = {"name", "value", "unit", "reference", "reference_value", "ratio", "p50_ms", "p99_ms", "cpu_us_per_op", "in_flight",
@@ -44,7 +45,10 @@ class bench_test(unittest.TestCase):
                 said = json.loads(done.stdout)
                 self.assertEqual(set(said), KEYS)
                 self.assertEqual((said["name"], said["seed"], said["durability"]), (name, 7, None if name == "mqtt-qos0" else "fsync"))
-                self.assertGreater(said["value"], 0)
+                if name == "disk-expired":  # the difference of two sizes, which can be equal
+                    self.assertLess(abs(said["value"]), 1000)
+                else:
+                    self.assertGreater(said["value"], 0)
                 self.assertTrue(said["checks"])
                 if name in ("commands", "http", "latency", "checkout", "checkout-http", "checkout-taxed"):
                     costs = said["node_per_op"]

@@ -4,6 +4,7 @@
 #include "tools/bench/brokers/kafka_bench.hpp"
 #include "tools/bench/brokers/sink_bench.hpp"
 #include "tools/bench/catalogue/catalogue_bench.hpp"
+#include "tools/bench/disk/disk_bench.hpp"
 #include "tools/bench/growth/growth.hpp"
 #include "tools/bench/mqtt/mqtt_bench.hpp"
 #include "tools/bench/region/region_bench.hpp"
@@ -97,6 +98,11 @@ const std::vector<bench>& benches() {
       {"memory-budget", "resident memory with 100 KiB states of ten times the memory budget", run_memory_budget},
       {"recovery", "start with a million carts on disk", BV_IF_SHOP(run_recovery)},
       {"recovery-hot", "the first read of a cart that was in use until a kill -9", BV_IF_SHOP(run_recovery_hot)},
+      {"disk-log", "log bytes and CPU per shopper, beside data format 1", BV_IF_SHOP(run_disk_log)},
+      {"disk-expired", "bytes left per expired command, sent one at a time", BV_IF_SHOP(run_disk_expired)},
+      {"disk-steady", "size after ten retention periods of workflows, beside that after three", run_disk_steady},
+      {"disk-list", "allocations of an empty consistent list on three nodes", BV_IF_SHOP(run_disk_list)},
+      {"disk-backup", "bytes of an incremental backup after 1% of new data", BV_IF_SHOP(run_disk_backup)},
       {"growth-entities", "commands and checkouts, with up to a million carts stored", BV_IF_SHOP(run_growth_entities)},
       {"growth-shards", "commands and checkouts, with 1 to 64 shards", BV_IF_SHOP(run_growth_shards)},
       {"growth-state", "a small command to states of 1 to 100 KiB", run_growth_state},

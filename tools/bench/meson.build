@@ -6,6 +6,7 @@ bench_sources = [ballast_contract] + files(
   'harness/failover_writers.cpp', 'harness/grpc_wire.cpp', 'harness/http_load.cpp', 'harness/log_tail.cpp',
   'harness/bare_replication.cpp', 'harness/references.cpp', 'harness/web_socket.cpp',
   'growth/ballast_bench.cpp', 'growth/growth.cpp', 'loads/checked_shop.cpp', 'loads/shop.cpp', 'mqtt/mqtt_bench.cpp',
+  'disk/disk_node.cpp', 'disk/expiry_bench.cpp', 'disk/list_bench.cpp', 'disk/shopper_bench.cpp',
 )
 
 if 'shop' in included_apps

@@ -90,14 +90,36 @@ class Filling:
         self.send("alice", "POST", "/api/payment-intents", {"to": "bob", "amount": {"minor": 25_000, "currency": "USD"}})  # waits for an approval
 
 
-def seen_by_clients(node: Node) -> dict:
+def entities_in_log(node: Node, query: str, after: str = "") -> tuple[set, str]:
+    """Also returns the cursor at the end."""
+    names: set = set()
+    while True:
+        page = node.request("GET", f"/api/events?limit=1000{query}&after={after}", user="auditor").json
+        names |= {event["partitionKey"] for event in page["items"]}
+        after = page["cursor"]
+        if page["atEnd"]:
+            return names, after
+
+
+def expire_carts(node: Node) -> tuple[set, str]:
+    """Leaves range records and compressed blocks in the log. Returns the products, and a cursor after the expired events."""
+    node.settings = {**SETTINGS, "BV_RETENTION_KEEP": "cart 1s", "BV_RETENTION_WAY_BACK": "1s"}
+    filling = Filling(node.start())
+    for number in range(16):
+        for _ in range(5):
+            filling.send(f"early-{number}", "POST", "/api/cart/items", {"sku": "MUG-1", "quantity": 1})
+    eventually("the carts expire", lambda: all(
+        node.request("GET", f"/api/actors/cart/early-{number}/events?after=4", user="auditor").status == 404 for number in range(16)))
+    found = entities_in_log(node, "&type=product")
+    assert node.stop() == 0
+    node.settings = dict(SETTINGS)
+    return found
+
+
+def seen_by_clients(node: Node, earlier: frozenset = frozenset(), after: str = "") -> dict:
     """Each entity with its events and its state."""
+    names = earlier | entities_in_log(node, "", after)[0]
     with node.connect() as connection:
-        names, after = set(), ""
-        while after is not None:
-            page = connection.request("GET", f"/api/events?limit=1000{after}", user="auditor").json
-            names |= {event["partitionKey"] for event in page["items"]}
-            after = f"&after={page['nextCursor']}" if page["items"] and "nextCursor" in page else None
         seen = {}
         for name in sorted(names):
             state = connection.request("GET", f"/api/actors/{name}", user="auditor")
@@ -113,12 +135,12 @@ def keep(into: Path, name: str, node: Node, seen: dict, acknowledged: dict) -> N
           f"{(into / f'{name}.tar.xz').stat().st_size // 1024} KiB", flush=True)
 
 
-def fill(node: Node) -> dict:
+def fill(node: Node, earlier: frozenset = frozenset(), after: str = "") -> dict:
     filling = Filling(node)
     filling.shop()
     filling.bank()
     eventually("everything has had its effect", lambda: nothing_is_behind(node))
-    return seen_by_clients(node)
+    return seen_by_clients(node, earlier, after)
 
 
 def shop_until_killed(node: Node, versions: dict, shopper: str) -> None:
@@ -140,8 +162,9 @@ def main() -> None:
     into.mkdir(exist_ok=True)
     for name in ("stopped", "killed"):
         with temporary_folder() as folder:
-            node = Node(folder, SETTINGS).start()
-            seen, acknowledged = fill(node), {}
+            node = Node(folder)
+            products, cursor = expire_carts(node)
+            seen, acknowledged = fill(node.start(), frozenset(products), cursor), {}
             if name == "stopped":
                 assert node.stop() == 0
             else:

@@ -168,7 +168,7 @@ class memory_journal final : public journal {
   result<std::vector<stored_cursor>> sync_cursors(const std::function<bool(std::string_view)>& wanted) override {
     const std::lock_guard lock(state_->mutex);
     BV_TRY(writable());
-    for (const auto& [key, offset] : std::exchange(state_->fresh_cursors, {})) state_->cursors[key] = offset;
+    state_->store_cursors();
     std::vector<stored_cursor> found;
     for (const auto& [key, offset] : state_->cursors)
       if (wanted(key.first)) found.push_back({key.first, shard_id{key.second}, offset});
@@ -179,8 +179,7 @@ class memory_journal final : public journal {
     state_->drain_if(generation_);
     const std::lock_guard lock(state_->mutex);
     if (!alive()) return;
-    if (!state_->failed)
-      for (const auto& [key, offset] : std::exchange(state_->fresh_cursors, {})) state_->cursors[key] = offset;
+    if (!state_->failed) state_->store_cursors();
     // Reads go on until the next store is opened; appends are over.
     if (!state_->failed) state_->failed = error{error_kind::unavailable, "journal_closed", "the journal was closed"};
   }

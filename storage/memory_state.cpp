@@ -62,8 +62,7 @@ std::size_t memory_state::commit(std::size_t count_max) {
     stats.size_bytes += append.data.size();
     add_to_log(logs[shard.value], std::move(append));
   }
-  if (!why)
-    for (const auto& [key, offset] : std::exchange(fresh_cursors, {})) cursors[key] = offset;
+  if (!why) store_cursors();
   delivering = true;
   const auto mine = generation;
   const auto counted = stats;

@@ -74,6 +74,12 @@ struct memory_state {
   std::vector<journal_listener*> listeners;
   std::vector<log_index> appended;
   memory_cursors fresh_cursors;
+  /// Makes `fresh_cursors` durable. A value of 0 erases the cursor.
+  void store_cursors() {
+    for (const auto& [key, offset] : fresh_cursors)
+      offset.value == 0 ? void(cursors.erase(key)) : void(cursors[key] = offset);
+    fresh_cursors.clear();
+  }
   std::optional<error> failed;
   bool delivering = false;
   std::function<void(const commit_stats&)> on_commit;

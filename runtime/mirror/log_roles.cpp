@@ -10,6 +10,7 @@
 #include "runtime/replication/log_start.hpp"
 #include "storage/backup/cursors.hpp"
 #include "storage/backup/epoch.hpp"
+#include "storage/cursors/cursor_pages.hpp"
 #include "storage/derived_store.hpp"
 #include "storage/log_rules.hpp"
 
@@ -75,7 +76,7 @@ result<std::vector<storage::restored_shard>> ends_at(const role_log& log, const 
 }
 
 result<void> make_cursors_durable(const role_log& log) {
-  return log.journal.sync_cursors([](std::string_view) { return false; }).map([](const auto&) {});
+  return storage::sync_cursor_page(log.journal, {}, 0).map([](const auto&) {});
 }
 
 /// As a restore does, so that no cursor stays ahead of the log that is `kept`, or of the effects in it.

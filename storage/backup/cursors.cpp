@@ -1,37 +1,12 @@
-// The history is stored among the journal's cursors, so it becomes durable no later than the move that it records:
-//
-//   history/since                      in shard 0: when the history began, in nanoseconds
-//   history/{interval}/{subscription}  the cursor's earlier value plus 1, because 0 means "absent"
 #include "storage/backup/cursors.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <utility>
+
+#include "storage/cursors/history_key.hpp"
 
 namespace bv::storage {
 namespace {
-
-/// Part of the stored names: never change it.
-constexpr duration cursor_history_interval = std::chrono::seconds{1};
-constexpr std::string_view history_prefix = "history/", history_since = "history/since";
-
-std::int64_t history_interval_of(timestamp time) { return time.ns / cursor_history_interval.count(); }
-
-struct history_key {
-  std::int64_t interval = 0;
-  std::string_view subscription;
-};
-
-std::optional<history_key> parse_history_key(std::string_view name) {
-  if (!name.starts_with(history_prefix)) return std::nullopt;
-  name.remove_prefix(history_prefix.size());
-  const auto slash = name.find('/');
-  if (slash == name.npos) return std::nullopt;
-  history_key key{0, name.substr(slash + 1)};
-  const auto digits = name.substr(0, slash);
-  std::from_chars(digits.data(), digits.data() + digits.size(), key.interval);
-  return key;
-}
 
 using cursor_values = std::map<std::pair<std::string, shard_id>, event_offset>;
 
@@ -60,7 +35,7 @@ void cursor_writer::write(const std::string& subscription, shard_id shard, event
   const auto interval = history_interval_of(now_());
   auto& saved_interval = saved_interval_[subscription].try_emplace(shard, -1).first->second;
   if (saved_interval != interval) {
-    const auto name = std::string(history_prefix) + std::to_string(interval) + "/" + subscription;
+    const auto name = history_name({interval, subscription});
     // In this order, because another writer may move the cursor in between.
     const auto before = log_.read_cursor(subscription, shard);
     const auto saved = log_.read_cursor(name, shard);
@@ -89,6 +64,10 @@ std::vector<stored_cursor> restored_cursors(std::vector<stored_cursor> cursors, 
   // A node that joined after that time began with empty cursors, which say nothing about the cluster's.
   if (dropped_from && !cursor_history_covers(cursors, *dropped_from))
     std::erase_if(earlier, [](const auto& entry) { return entry.second.value == 0; });
+  // The later entries are erased below, but a thinned one also stands for earlier times, which a second restore needs.
+  std::vector<stored_cursor> summaries;
+  for (const auto& [key, value] : earlier)
+    summaries.push_back({history_name({history_interval_of(*dropped_from), key.first}), key.second, value.next()});
   for (const auto& cursor : confirmed) {
     earlier[{cursor.subscription, cursor.shard}] = cursor.offset;
     // A cursor becomes durable with the next commit, which the backup may not have.
@@ -111,6 +90,7 @@ std::vector<stored_cursor> restored_cursors(std::vector<stored_cursor> cursors, 
       offset = std::min(offset, end.last_offset);
     }
   }
+  cursors.insert(cursors.end(), summaries.begin(), summaries.end());
   return cursors;
 }
 

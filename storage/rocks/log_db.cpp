@@ -339,10 +339,11 @@ result<event_offset> log_db::read_cursor(std::string_view subscription, shard_id
   return event_offset{decoder(value).fixed<std::uint64_t>()};
 }
 
-result<std::vector<stored_cursor>> log_db::cursors(const std::function<bool(std::string_view)>& wanted) {
-  bounded_iterator at(*db_, meta_, "c", "d", walk_options());
+result<std::vector<stored_cursor>> log_db::cursors(const std::function<bool(std::string_view)>& wanted,
+                                                   const stored_cursor& after, std::size_t count_max) {
+  bounded_iterator at(*db_, meta_, meta_key('c', after.shard, after.subscription) + '\0', "d", walk_options());
   std::vector<stored_cursor> found;
-  for (at.SeekToFirst(); at.Valid(); at.Next()) {
+  for (at.SeekToFirst(); at.Valid() && found.size() < count_max; at.Next()) {
     decoder key(at.key().ToStringView().substr(1));
     const shard_id shard{key.key16()};
     if (wanted && !wanted(key.rest)) continue;

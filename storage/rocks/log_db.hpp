@@ -39,8 +39,9 @@ class log_db {
   result<log_index> find(shard_id shard, event_offset offset);
   result<hard_state> read_hard_state(shard_id shard);
   result<event_offset> read_cursor(std::string_view subscription, shard_id shard);
-  /// Those whose name is wanted, or all, by shard and name.
-  result<std::vector<stored_cursor>> cursors(const std::function<bool(std::string_view)>& wanted = {});
+  /// The first `count_max` after `after` whose name is wanted, or of all, by shard and name.
+  result<std::vector<stored_cursor>> cursors(const std::function<bool(std::string_view)>& wanted = {},
+                                             const stored_cursor& after = {}, std::size_t count_max = SIZE_MAX);
   result<log_survey> survey(shard_id shard, log_index from, std::size_t size_bytes_max);
   /// `known` with its ends as they are on disk, or will be once `fresh` is: what can't be read makes them unsound.
   log_bounds ends_of(shard_id shard, log_bounds known, const std::vector<log_entry>& fresh);

@@ -54,6 +54,7 @@ void log_db::put_hard_state(shard_id shard, const hard_state& state) {
 }
 
 void log_db::put_cursor(std::string_view subscription, shard_id shard, event_offset offset) {
+  if (offset.value == 0) return erase_cursor(subscription, shard);
   bytes value;
   put_fixed(value, offset.value);
   pending_.Put(meta_, meta_key('c', shard, subscription), value);

@@ -13,13 +13,14 @@
 #include <utility>
 #include <vector>
 
+#include "storage/cursors/cursor_pages.hpp"
 #include "storage/rocks/files/folder_lock.hpp"
 #include "storage/rocks/log_db.hpp"
 
 namespace bv::storage {
 
 /// The journal on RocksDB. One writer thread makes one commit of whatever queued while it made the last.
-class rocks_journal final : public journal {
+class rocks_journal final : public journal, public cursor_pages {
  public:
   rocks_journal(std::unique_ptr<log_db> db, std::shared_ptr<folder_lock> lock, const store_options& options);
   ~rocks_journal() override;
@@ -44,6 +45,9 @@ class rocks_journal final : public journal {
   void write_cursor(std::string_view subscription, shard_id shard, event_offset offset) override;
   result<event_offset> read_cursor(std::string_view subscription, shard_id shard) override;
   result<std::vector<stored_cursor>> sync_cursors(const std::function<bool(std::string_view)>& wanted) override;
+  result<std::vector<stored_cursor>> sync_cursor_page(const stored_cursor& after, std::size_t count_max) override {
+    return change([](log_db&) {}).and_then([&] { return db_->cursors({}, after, count_max); });
+  }
   void close() override;
 
   /// Refuses all further writes; what is queued fails with `why`. For failures of the node's other files.

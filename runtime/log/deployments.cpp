@@ -46,7 +46,7 @@ timestamp time_after(event_log& log, storage::shard_id shard, std::uint64_t offs
 /// have stopped it, and a commit followed late enough to have stored its cursor.
 bool never_ran(const deployments& node, const event_handler& handler) {
   if (node.broadcast) return false;                             // its cursors may be on another node
-  constexpr duration cursor_lag_max = std::chrono::seconds{1};  // ten times that of log_waker
+  constexpr duration cursor_lag_max = std::chrono::seconds{1};  // ten times that of those versions
   timestamp last_commit;
   for (storage::shard_id shard{0}; shard.value < node.log.shard_count(); ++shard.value)
     if (const auto end = node.log.end(shard).value; end > 0)

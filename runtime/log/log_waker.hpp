@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <atomic>
+#include <bit>
 #include <caf/actor.hpp>
 #include <caf/send.hpp>
 #include <chrono>
@@ -11,34 +12,50 @@
 #include <vector>
 
 #include "runtime/log/event_log.hpp"
+#include "runtime/progress/reader_progress.hpp"
 #include "runtime/run_action.hpp"
 
 namespace bv::runtime {
 
-/// Sends an actor one run_action when the log has grown, however often it grows before the actor gets to it: at once
-/// if there may be something for it, else a little later, so that its cursor keeps up with what is not for it at
-/// little cost. After each turn the follower may rest, so that under load a turn brings many events.
+/// Sends an actor one run_action when the log has grown by something that it may want, however often it grows before the
+/// actor gets to it. Other events leave the follower dormant (reader_progress.hpp), except for one turn in thousands of
+/// them, in which it can store its cursors. That bounds what is read again after a restart or a change of leader.
+///
+/// After each turn the follower may rest, so that under load a turn brings many events.
 /// The rest is longer under sustained load, because a turn has a fixed cost.
 ///
 /// A shard is marked before the turn that its growth causes, so a follower may leave unmarked shards for a later turn.
 class log_waker {
  public:
-  /// `action` runs on `follower`; the first time at once, without growth.
+  /// `action` runs on `follower`; the first time at once, without growth. `progress` is told of all growth.
   log_waker(event_log& log, caf::actor follower, std::span<const event_interest> wanted, duration rest,
-            std::function<void()> action)
+            std::function<void()> action, std::shared_ptr<reader_progress> progress = {})
       : state_(std::make_shared<state>()) {
     state_->follower = std::move(follower);
     state_->action = std::move(action);
     state_->wanted = event_kinds::of(wanted);
     state_->rest = rest;
+    state_->progress = progress ? std::move(progress) : std::make_shared<reader_progress>(log.shard_count());
     state_->marks = std::vector<std::atomic<bool>>(log.shard_count());
-    mark_all(*state_);
-    following_ = log.follow([state = state_](storage::shard_id shard, const event_kinds& grown) {
-      if (!grown.may_share(state->wanted)) return wake_later(state);
+    for (auto& mark : state_->marks) mark = true;
+    const auto interval = checkpoint_interval(log.shard_count());
+    following_ = log.follow([state = state_, &log, interval](storage::shard_id shard, const event_kinds& grown) {
+      const auto end = log.end(shard);
+      if (grown.may_share(state->wanted))
+        state->progress->add_wanted(shard, end);
+      else if (state->progress->add_unwanted(shard, end).value >= (end.value & ~(interval - 1)))
+        return;
       state->marks[shard.value] = true;
       wake(state);
     });
+    state_->progress->begin(log);
     wake(state_);
+  }
+
+  /// A dormant follower gets a turn when the end of a shard passes a multiple of this power of two.
+  static std::uint64_t checkpoint_interval(std::uint16_t shard_count) {
+    constexpr std::uint64_t all_shards = 65'536, one_shard_min = 256, one_shard_max = 4096;
+    return std::bit_floor(std::clamp(all_shards / shard_count, one_shard_min, one_shard_max));
   }
 
   ~log_waker() { state_->closed = true; }
@@ -70,8 +87,6 @@ class log_waker {
   log_waker& operator=(const log_waker&) = delete;
 
  private:
-  /// How far a cursor may trail events that its follower does not want.
-  static constexpr std::chrono::milliseconds lag_at_most{100};
   /// The load is sustained after this many consecutive rests with wanted growth.
   static constexpr int busy_rests_min = 8, busy_rest_factor = 5;
   static constexpr duration busy_rest_max = std::chrono::milliseconds{25};
@@ -81,18 +96,15 @@ class log_waker {
     std::function<void()> action;
     event_kinds wanted;
     duration rest;
+    std::shared_ptr<reader_progress> progress;
     int busy_rests = 0;                    ///< only the follower uses it
     std::vector<std::atomic<bool>> marks;  ///< by shard
     std::atomic<bool> grown{false};        ///< since the last turn began
     std::atomic<bool> mailed{false};       ///< a turn is on its way or being rested from
-    std::atomic<bool> mailed_for_later{false}, mailed_again{false};
+    std::atomic<bool> mailed_again{false};
     std::atomic<bool> closed{false};
   };
   using shared_state = std::shared_ptr<state>;
-
-  static void mark_all(state& of) {
-    for (auto& mark : of.marks) mark = true;
-  }
 
   static void act(const shared_state& of) {
     if (!of->closed) of->action();
@@ -118,16 +130,6 @@ class log_waker {
     from->busy_rests = from->grown ? std::min(from->busy_rests + 1, busy_rests_min) : 0;
     from->mailed = false;
     if (from->grown && !from->closed) wake(from);
-  }
-
-  static void wake_later(const shared_state& to) {
-    // Every commit calls this for most followers, and a load is much cheaper than an exchange.
-    if (to->mailed_for_later || to->mailed_for_later.exchange(true)) return;
-    caf::delayed_anon_send(to->follower, lag_at_most, run_action{[to] {
-                             to->mailed_for_later = false;
-                             mark_all(*to);
-                             act(to);
-                           }});
   }
 
   shared_state state_;

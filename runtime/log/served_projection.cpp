@@ -44,16 +44,22 @@ result<void> served_projection::scan(bytes_view from, bytes_view until, bool rev
 }
 
 projection_status served_projection::status() const {
-  const auto committed = total_of(ends_of(log_));
+  const auto behind = positions_->events_behind(log_);
   std::lock_guard lock(mutex_);
   return {.name = name_,
-          .events_behind = committed > progress_.through ? committed - progress_.through : 0,
+          .events_behind = behind,
           .rebuilding = progress_.rebuilding,
           .events_rebuilt = progress_.rebuilt,
           .failed = progress_.failed,
           .stopped_at = progress_.stopped_at,
           .order = progress_.order,
           .remote = remote_};
+}
+
+bool served_projection::is_current() const {
+  if (positions_->events_behind(log_) > 0) return false;
+  const std::lock_guard lock(mutex_);
+  return progress_.follows_log;
 }
 
 void served_projection::when_caught_up(const std::function<void(result<void>)>& done) const {

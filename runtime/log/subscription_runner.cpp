@@ -38,9 +38,20 @@ caf::behavior subscription_runner::make_behavior() {
     caf::anon_send(self, run_action{std::move(action)});
   };
   handler_->attach(host_);
-  waker_.emplace(log_, caf::actor_cast<caf::actor>(this), wanted_, duration::zero(), [this] { step(); });
+  waker_.emplace(
+      log_, caf::actor_cast<caf::actor>(this), wanted_, duration::zero(), [this] { step(); }, measured_.progress);
   if (begins_at_append_) follow_appends();
   return {[](const run_action& mail) { mail.action(); }};
+}
+
+/// The next leader may run a version that wants more kinds, and must not get the events that this one was dormant for.
+void subscription_runner::on_exit() {
+  following_appends_.reset();
+  waker_.reset();
+  if (fail_state().compare(caf::make_error(caf::exit_reason::kill)) == 0) return;  // stands for a crash
+  telling_ = true;
+  for (auto& shard : shards_) store_cursor(shard, measured_.progress->position(shard.id));
+  if (tell_) tell_cursors();
 }
 
 /// The journal expects the handler's commands until the step has run, so that they can share an fsync with the event.
@@ -87,7 +98,7 @@ result<void> subscription_runner::take_over(followed_shard& of) {
   of.stored = of.told;
   handler_->begin(of.id);
   of.led = true;
-  measured_.through[of.id.value] = of.told.value;
+  measured_.progress->set_cursor(of.id, of.told);
   return {};
 }
 
@@ -188,14 +199,18 @@ void subscription_runner::try_later(event_window::entry& what, const event_windo
 void subscription_runner::store_cursor(followed_shard& of) {
   auto cursor = of.events.cursor();
   if (begins_at_append_ && !mutated("cursor-before-commit")) cursor = std::min(cursor, log_.end(of.id));
-  if (!of.led || cursor <= of.stored) return;
-  of.stored = cursor;
-  measured_.through[of.id.value] = cursor.value;
-  if (moves_optional_cursor(of)) {
-    of.optional = cursor.next();
-    cursors_.write(optional_cursor(*handler_), of.id, of.optional);
+  store_cursor(of, cursor);
+}
+
+void subscription_runner::store_cursor(followed_shard& shard, storage::event_offset cursor) {
+  if (!shard.led || cursor <= shard.stored) return;
+  shard.stored = cursor;
+  measured_.progress->set_cursor(shard.id, cursor);
+  if (moves_optional_cursor(shard)) {
+    shard.optional = cursor.next();
+    cursors_.write(optional_cursor(*handler_), shard.id, shard.optional);
   }
-  if (cursor > of.taken_over) cursors_.write(handler_->name(), of.id, cursor);
+  if (cursor > shard.taken_over) cursors_.write(handler_->name(), shard.id, cursor);
   if (tell_) tell_later();
 }
 
@@ -209,8 +224,8 @@ void subscription_runner::tell_later() {
 
 void subscription_runner::tell_cursors() {
   for (auto& one : shards_) {
-    if (!one.led || one.events.cursor() == one.told) continue;
-    one.told = one.events.cursor();
+    if (!one.led || one.stored == one.told) continue;
+    one.told = one.stored;
     if (one.optional.value > 0) tell_(one.id, optional_cursor(*handler_), one.optional);
     tell_(one.id, handler_->name(), one.told);
   }

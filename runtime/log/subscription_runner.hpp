@@ -23,8 +23,8 @@ namespace bv::runtime {
 
 /// What a subscription tells. Threads: any.
 struct subscription_metrics {
-  explicit subscription_metrics(std::size_t shards) : through(shards) {}
-  std::vector<std::atomic<std::uint64_t>> through;  ///< by shard, its cursor: of those that are led here
+  explicit subscription_metrics(std::size_t shards) : progress(std::make_shared<reader_progress>(shards)) {}
+  const std::shared_ptr<reader_progress> progress;  ///< valid for the shards that are led here
   counter retries;
 };
 
@@ -42,10 +42,7 @@ class subscription_runner final : public yielding_actor {
                       deployments deployed, gateway& entities, subscription_metrics& measured,
                       storage::cursor_writer& cursors, handler_host host);
   caf::behavior make_behavior() override;
-  void on_exit() override {
-    following_appends_.reset();
-    waker_.reset();
-  }
+  void on_exit() override;
 
  private:
   static constexpr duration first_pause = std::chrono::milliseconds{100};
@@ -74,6 +71,7 @@ class subscription_runner final : public yielding_actor {
   void on_done(const event_window::place& at, const result<void>& outcome);
   void try_later(event_window::entry& what, const event_window::place& at, const error& why);
   void store_cursor(followed_shard& of);
+  void store_cursor(followed_shard& shard, storage::event_offset cursor);
   result<void> take_over(followed_shard& of);
   result<void> take_over_optional_types(followed_shard& shard);
   [[nodiscard]] bool moves_optional_cursor(const followed_shard& shard) const;

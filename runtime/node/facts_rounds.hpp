@@ -7,26 +7,33 @@
 
 #include "base/result.hpp"
 #include "base/time.hpp"
+#include "runtime/log/served_projection.hpp"
 #include "runtime/mailed_actor.hpp"
 
 namespace bv::runtime {
 
+struct read_model_runner {
+  caf::actor actor;
+  const served_projection* served = nullptr;  ///< null: the actor is always asked
+};
 /// To facts_rounds: these keep the node's read models.
 struct follow_runners {
-  std::vector<caf::actor> all;
+  std::vector<read_model_runner> all;
 };
 /// To facts_rounds: calls `done`, on some thread, once the read
 /// models have all that was committed anywhere when this came.
 struct ask_current {
   duration at_most;
   std::function<void(result<void>)> done;
+  read_model_list models = {};  ///< null: all
 };
 
-/// Brings the read models of a node level with its cluster for whoever must not miss what somebody was told: a
-/// decision that would refuse, a query. First the node gets all that was committed anywhere, then its projections read
-/// it, at once instead of after their rest. One round is under way at a time, and serves all who came before it began:
+/// Brings the read models of a node level with its cluster for a request that must not miss an acknowledged write: a
+/// decision that would refuse, a query. First the node gets all that was committed anywhere. One such round is under way
+/// at a time, and serves all requests that came before it began. Each request then waits for its own read models, which
+/// read the log at once instead of after their rest. A read model that is current already is not woken.
 ///
-///     ask → round: logs level → projections level → done          asked meanwhile: the next round
+///     ask → round: logs level → its read models level → done          asked meanwhile: the next round
 ///
 /// Errors: those of node::level(), `read_models_behind`, `overloaded`; `stopping` when the actor ends.
 /// Runs on CAF's scheduler; takes ask_current, follow_runners, run_action.
@@ -48,10 +55,21 @@ class facts_rounds final : public mailed_actor {
   struct waiting {
     instant until;
     std::function<void(result<void>)> done;
+    read_model_list models;
+    std::uint64_t round = 0;  ///< that has brought the logs level for it
+  };
+  struct followed_model {
+    read_model_runner runner;
+    std::uint64_t level_round = 0;   ///< it has the events of this round
+    std::uint64_t wanted_round = 0;  ///< the last one with a request that uses it
+    bool is_asked = false;
   };
 
+  static bool uses(const waiting& request, const followed_model& model);
   void begin();
   void wait_for_projections();
+  void catch_up(followed_model& model);
+  void release_current();
   void end(const result<void>& outcome);
   void keep_time();
   void give_up_late();
@@ -60,11 +78,11 @@ class facts_rounds final : public mailed_actor {
   [[nodiscard]] std::function<void(result<void>)> mailed(std::function<void(const result<void>&)> action);
 
   const level_function level_;
-  std::vector<caf::actor> runners_;
+  std::vector<followed_model> models_;
   std::vector<waiting> asked_;    ///< of the round that is under way
   std::vector<waiting> waiting_;  ///< for the next one
+  std::vector<waiting> reading_;  ///< for read models
   std::uint64_t round_ = 0;
-  std::size_t behind_ = 0;  ///< projections that are
   bool begun_ = false, looks_ = false;
 };
 

@@ -35,6 +35,7 @@ void membership_keeper::read_log() {
   const auto found = row ? recover_entity(around_.store, shard_, key_, *type_, around_.bounds) : failure(row.error());
   members::state now;
   const auto read = found ? members::contract::decode(type_->encode(*found->state), now) : failure(found.error());
+  read_failed_ = !read;
   if (!read)
     return around_.notes(
         {note_level::error, "the cluster's membership can't be read from the log: " + describe(read.error())});
@@ -43,6 +44,7 @@ void membership_keeper::read_log() {
 
 void membership_keeper::tick() {
   around_.links.tick();
+  if (std::exchange(read_failed_, false)) read_log();
   if (!around_.log.led_here(shard_)) return silent_for_.clear();
   if (around_.kept.now()->version == 0) return found();
   look_around();

@@ -58,6 +58,7 @@ class membership_keeper final : public mailed_actor {
   std::map<std::uint64_t, std::uint32_t> elsewhere_for_;  ///< ticks, by node
   bool asking_ = false;
   std::optional<log_waker> waker_;
+  bool read_failed_ = false;
 };
 
 struct membership_tick {};

@@ -69,9 +69,12 @@ result<void> node::parts::health() const {
 
 node::node(caf::actor_system& system, storage::store& store, const clock& time, node_options options)
     : parts_(std::make_unique<parts>(system, store, time, std::move(options))) {
+  const auto rounds = [p = parts_.get()](read_model_list models, std::function<void(result<void>)> done) {
+    p->ways.when_current(std::move(models), {}, std::move(done));
+  };
   for (const auto& rules : parts_->options.projections)
-    parts_->known.by_name.emplace(rules->name(),
-                                  std::make_shared<served_projection>(rules->name(), parts_->log, rules->is_remote()));
+    parts_->known.by_name.emplace(
+        rules->name(), std::make_shared<served_projection>(rules->name(), parts_->log, rules->is_remote(), rounds));
   if (parts_->options.mirror != nullptr) parts_->spawn_mirror();
   parts_->spawn_shards();
   parts_->watch_integrity();
@@ -162,7 +165,7 @@ node_metrics node::metrics() const {
     for (std::uint16_t shard = 0; shard < parts_->options.shards; ++shard) {
       const storage::shard_id id{shard};
       if (!parts_->log.led_here(id)) continue;
-      const auto end = parts_->log.end(id).value, through = parts_->subscriptions[i]->through[shard].load();
+      const auto end = parts_->log.end(id).value, through = parts_->subscriptions[i]->progress->position(id).value;
       behind += end > through ? end - through : 0;
     }
     sum.subscriptions.push_back({.name = parts_->options.handlers[i]->name(),
@@ -227,6 +230,13 @@ void node::close_time(std::function<void(result<log_cut>)> done, duration timeou
     if (!caught_up) return finish(caught_up);
     caf::anon_send(parts_->closer, close_committed{timeout, finish});
   });
+}
+
+/// The reports of earlier versions can name a smaller commit index than their followers have shown to a query.
+void node::parts::pass_read_barrier(duration at_most, std::function<void(result<void>)> done) {
+  if (!links || stopping || integrity.is_quarantined() || links->features().level() < level_after_0_3)
+    return level(at_most, std::move(done));
+  caf::anon_send(closer, begin_barrier{at_most, std::move(done)});
 }
 
 void node::parts::level(duration at_most, std::function<void(result<void>)> done) {

@@ -26,6 +26,7 @@
 #include "runtime/replicas/shard_actor.hpp"
 #include "runtime/stored_data/upcasting_log.hpp"
 #include "runtime/tracing/tracer.hpp"
+#include "storage/cursors/history_thinner.hpp"
 
 namespace bv::runtime {
 
@@ -45,6 +46,7 @@ struct node::parts {
   router ways;
   committed_log log;
   storage::cursor_writer cursors{*store.log, [this] { return std::max(log.stamps().clock().latest(), time.now()); }};
+  storage::history_thinner thinner{*store.log, options.retention.way_back};
   served_facts known{options.settings};
   upcasting_log upcast_log{log, options.aggregates};  ///< what read models and subscriptions read
   const read_model_control read_models{ways, [this] { return known.statuses(); }};
@@ -93,6 +95,10 @@ struct node::parts {
   void run_startup_task(std::function<void()> attempted, bool current);
   /// As the node's.
   void level(duration at_most, std::function<void(result<void>)> done);
+  /// As level(), with one request to each other node. For one caller at a time: read_barrier::begin().
+  void pass_read_barrier(duration at_most, std::function<void(result<void>)> done);
+  /// `thinned_at`: the time by which the last complete pass has judged the entries.
+  void thin_history_later(const caf::actor& worker, duration delay, timestamp thinned_at);
   [[nodiscard]] shard_actor::environment environment_of(storage::shard_id shard);
   [[nodiscard]] result<void> health() const;
   /// None if the node is alone.

@@ -13,6 +13,7 @@
 #include "runtime/node/retention_runner.hpp"
 #include "runtime/node/time_closer.hpp"
 #include "runtime/order/stored_stamps.hpp"
+#include "runtime/progress/dormant_cursors.hpp"
 #include "runtime/random.hpp"
 #include "runtime/read_models/members_projection.hpp"
 #include "runtime/read_models/projection_runner.hpp"
@@ -27,6 +28,13 @@ namespace {
 
 /// Actors that read entities back from the disk: enough to keep a disk busy while a core computes.
 constexpr std::size_t recoverer_count = 4;
+
+constexpr duration first_thinning_delay = std::chrono::minutes{1};
+
+/// Between two passes over the cursor history.
+duration thinning_rest(const retention_options& retention) {
+  return std::clamp<duration>(retention.way_back / 2, std::chrono::seconds{1}, std::chrono::minutes{10});
+}
 
 }  // namespace
 
@@ -136,9 +144,15 @@ void node::parts::start_shards(std::function<void(result<void>)> started) {
 
 void node::parts::spawn_time_closer() {
   constexpr std::uint64_t fetch_ms_max = 250;
-  closer = system.spawn<time_closer>(log.stamps(), links ? &*links : nullptr, [this](storage::shard_id shard) {
+  const auto fetch_commit = [this](storage::shard_id shard) {
     caf::anon_send(mailer.shards[shard.value], level_shard{fetch_ms_max, [](const auto&) {}});
-  });
+  };
+  const auto announce_commit = [this](node_id requester, storage::shard_id shard) {
+    caf::anon_send(mailer.shards[shard.value], peer_frame{requester, frames::ask_closed{}, false, {}});
+  };
+  closer = system.spawn<time_closer>(log.stamps(), links ? &*links : nullptr, fetch_commit,
+                                     read_barrier::environment{std::bind_front(&parts::level, this), announce_commit,
+                                                               derive_seed(options.seed, "barrier")});
   if (!links) return;
   links->stamp_with(log.stamps().clock(), closer);
   links->watch(closer);
@@ -164,7 +178,7 @@ void node::parts::tick_supervisor() {
 }
 
 void node::parts::spawn_facts_rounds() {
-  rounds = system.spawn<facts_rounds>([this](duration at_most, auto done) { level(at_most, std::move(done)); });
+  rounds = system.spawn<facts_rounds>(std::bind_front(&parts::pass_read_barrier, this));
   followers.push_back(rounds);
   ways.connect(rounds, [this] { return sight && sight->leaderless(); });
   facts_watcher = system.spawn<facts_watch>(
@@ -220,6 +234,23 @@ void node::parts::run_startup_task(std::function<void()> attempted, bool current
   schedule({}, [this, host] { options.startup(host); });
 }
 
+/// Entries age with the stamps of the log, so an idle node reads and writes nothing.
+void node::parts::thin_history_later(const caf::actor& worker, duration delay, timestamp thinned_at) {
+  constexpr duration between_pages = std::chrono::milliseconds{20};
+  const auto step = [this, thinned_at, weak = worker.address()] {
+    const auto self = caf::actor_cast<caf::actor>(weak);
+    if (!self || stopping) return;
+    const auto now = std::min(log.stamps().clock().latest(), time.now());
+    const auto rest = thinning_rest(options.retention);
+    if (now == thinned_at || (options.supervisor && !options.supervisor->allows_deletion()))
+      return thin_history_later(self, rest, thinned_at);
+    const auto more = thinner.step(now);
+    if (!more) options.notes({note_level::warning, "the cursor history was not thinned: " + describe(more.error())});
+    more.value_or(false) ? thin_history_later(self, between_pages, thinned_at) : thin_history_later(self, rest, now);
+  };
+  caf::delayed_anon_send(worker, delay, background_work{{}, step});
+}
+
 result<void> node::parts::spawn_followers() {
   const std::lock_guard lock(beginning_or_end);
   if (stopping && !mutated("followers-start-after-stop"))
@@ -234,6 +265,7 @@ result<void> node::parts::spawn_followers() {
   for (const auto& handler : options.handlers)
     BV_TRY(upcast_log.check_interests("a reaction or subscription of " + handler->name(), handler->interests()));
   const auto deployed = deployments_of();
+  if (!starts_passive() && !options.cluster) BV_TRY(pass_dormant_events(deployed, log, upcast_log, cursors));
   if (!starts_passive()) BV_TRY(deployed.record());
   for (const auto& rules : options.projections)
     projection_runners.emplace(
@@ -262,11 +294,13 @@ result<void> node::parts::spawn_followers() {
     followers.push_back(system.spawn<retention_runner>(retention_runner::environment{
         store, log, time, mailer.shards, recoverers.back(), options.handlers, links ? &links->features() : nullptr,
         options.notes, options.retention, erasable, ways, std::move(holders), std::move(read_models),
-        [this] { return !options.supervisor || options.supervisor->allows_deletion(); }}));
+        [this] { return !options.supervisor || options.supervisor->allows_deletion(); }, &upcast_log}));
   }
+  recoverers.push_back(system.spawn<recovery_actor>(store, log, options.bounds));
+  thin_history_later(recoverers.back(), std::min(thinning_rest(options.retention), first_thinning_delay), {});
   follow_runners runners;
   for (const auto& [name, runner] : projection_runners)
-    if (!known.by_name.at(name)->status().remote) runners.all.push_back(runner);
+    if (!known.by_name.at(name)->status().remote) runners.all.push_back({runner, known.by_name.at(name).get()});
   caf::anon_send(rounds, std::move(runners));
   caf::anon_send(facts_watcher, watch_facts{});
   return {};

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "runtime/log/gathering.hpp"
+#include "runtime/progress/dormant_cursors.hpp"
 #include "runtime/read_models/projection_runner.hpp"
 #include "runtime/replicas/shard_actor.hpp"
 
@@ -77,6 +78,7 @@ void retention_runner::await_holders() {
 
 result<void> retention_runner::read_holds() {
   followers_.resize(around_.handlers.size());
+  locate_subscriptions(followers_, *around_.store.log, *around_.subscribed_log);
   for (const auto& [rules, view] : around_.holders) {
     BV_ASSIGN(const auto holds, rules->holds(*view, around_.time.now()));
     for (const auto& hold : holds) {

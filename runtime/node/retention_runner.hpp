@@ -49,6 +49,7 @@ class retention_runner final : public mailed_actor {
     std::vector<holder> holders;
     std::vector<caf::actor> read_models;  ///< their runners
     std::function<bool()> clock_allows_deletion = [] { return true; };
+    event_log* subscribed_log = &log;  ///< as the handlers read it
   };
 
   retention_runner(caf::actor_config& config, environment around);

@@ -90,11 +90,15 @@ void router::view(view_request request, view_handler answer) {
 }
 
 void router::when_current(timestamp deadline, std::function<void(result<void>)> done) {
+  when_current(nullptr, deadline, std::move(done));
+}
+
+void router::when_current(read_model_list models, timestamp deadline, std::function<void(result<void>)> done) {
   if (integrity_ && integrity_->is_quarantined()) return done(integrity_->check());
   if (leaderless_()) return done(failure(request_forwarder::no_leader()));
   const auto at_most =
       deadline == timestamp{} ? current_within_max : std::min(deadline - time_.now(), current_within_max);
-  caf::anon_send(facts_, ask_current{at_most, std::move(done)});
+  caf::anon_send(facts_, ask_current{at_most, std::move(done), std::move(models)});
 }
 
 }  // namespace bv::runtime

@@ -11,6 +11,7 @@
 #include "runtime/gateway.hpp"
 #include "runtime/integrity/log_integrity.hpp"
 #include "runtime/limits.hpp"
+#include "runtime/log/served_projection.hpp"
 #include "runtime/metrics.hpp"
 #include "runtime/shard_of.hpp"
 #include "runtime/shards/shard.hpp"
@@ -46,6 +47,8 @@ class router final : public gateway {
   void ask(command_request request, receipt_handler answer) override;
   void view(view_request request, view_handler answer) override;
   void when_current(timestamp deadline, std::function<void(result<void>)> done) override;
+  /// Waits only for `models`; null stands for all.
+  void when_current(read_model_list models, timestamp deadline, std::function<void(result<void>)> done);
 
  private:
   /// Long enough for an election.

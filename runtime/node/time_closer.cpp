@@ -8,12 +8,14 @@
 namespace bv::runtime {
 
 time_closer::time_closer(caf::actor_config& config, stamp_tracker& stamps, shard_links* links,
-                         commit_fetcher fetch_commit)
+                         commit_fetcher fetch_commit, read_barrier::environment barriers)
     : mailed_actor(config),
       stamps_(stamps),
       links_(links),
       self_(links ? links->self().node : node_id{}),
-      fetch_commit_(std::move(fetch_commit)) {}
+      fetch_commit_(std::move(fetch_commit)) {
+  if (links_) barrier_.emplace(*this, stamps_, *links_, std::move(barriers));
+}
 
 caf::behavior time_closer::make_behavior() {
   if (links_) {
@@ -25,17 +27,26 @@ caf::behavior time_closer::make_behavior() {
       [this](const want_closed& mail) { want(mail); },
       [this](close_committed& mail) { on_close_committed(std::move(mail)); },
       [this](const peer_link&) { check_versions(); },
-      [this](peer_frame& mail) {
-        if (const auto* const request = std::get_if<frames::ask_closed>(&mail.content)) on_request(mail.from, *request);
-        if (auto* const report = std::get_if<frames::closed>(&mail.content)) on_report(mail.from, std::move(*report));
-      },
+      [this](begin_barrier& mail) { barrier_->begin(mail.at_most, std::move(mail.done)); },
+      [this](peer_frame& mail) { on_frame(mail); },
   };
+}
+
+void time_closer::on_frame(peer_frame& mail) {
+  if (const auto* const request = std::get_if<frames::ask_closed>(&mail.content)) {
+    if (read_barrier::is_barrier(request->time_ns)) return barrier_->on_request(mail.from, *request);
+    on_request(mail.from, *request);
+  } else if (auto* const report = std::get_if<frames::closed>(&mail.content)) {
+    if (read_barrier::is_barrier(report->time_ns)) return barrier_->on_report(mail.from, std::move(*report));
+    on_report(mail.from, std::move(*report));
+  }
 }
 
 void time_closer::on_exit() {
   while (!pending_.empty())
     complete(pending_.begin()->first, failure(error_kind::unavailable, "stopping", "the node is stopping"));
   // Their callbacks refer to this actor.
+  barrier_.reset();
   committing_.reset();
   background_.reset();
   settling_.clear();

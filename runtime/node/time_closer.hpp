@@ -5,6 +5,7 @@
 
 #include "runtime/mailed_actor.hpp"
 #include "runtime/order/closing_round.hpp"
+#include "runtime/order/read_barrier.hpp"
 #include "runtime/order/stamp_tracker.hpp"
 #include "runtime/replicas/shard_links.hpp"
 
@@ -23,15 +24,23 @@ struct close_committed {
   timestamp at_least = {};  ///< is closed too; not later than this node's hybrid clock
 };
 
+/// To time_closer, in a cluster: read_barrier::begin().
+struct begin_barrier {
+  duration at_most;
+  read_barrier::handler done;
+};
+
 /// Runs this node's closing rounds (closing_round.hpp), one at a time, and responds to those of the other nodes. An idle
-/// cluster runs none. Takes want_closed, close_committed, peer_frame, peer_link and run_action.
+/// cluster runs none. It also runs the read barriers, which use the same frames.
+/// Takes want_closed, close_committed, begin_barrier, peer_frame, peer_link and run_action.
 class time_closer final : public mailed_actor {
  public:
   /// Makes this node learn a shard's commit index now instead of with the next heartbeat.
   using commit_fetcher = std::function<void(storage::shard_id)>;
 
   /// `links` is null on a single node, which needs no rounds.
-  time_closer(caf::actor_config& config, stamp_tracker& stamps, shard_links* links, commit_fetcher fetch_commit);
+  time_closer(caf::actor_config& config, stamp_tracker& stamps, shard_links* links, commit_fetcher fetch_commit,
+              read_barrier::environment barriers);
 
   caf::behavior make_behavior() override;
   void on_exit() override;
@@ -47,6 +56,7 @@ class time_closer final : public mailed_actor {
     stamp_tracker::wait_handle closed;
   };
 
+  void on_frame(peer_frame& mail);
   void want(const want_closed& wanted);
   void on_close_committed(close_committed request);
   void complete(std::uint64_t number, const result<void>& outcome);
@@ -64,6 +74,7 @@ class time_closer final : public mailed_actor {
   shard_links* const links_;
   const node_id self_;
   const commit_fetcher fetch_commit_;
+  std::optional<read_barrier> barrier_;  ///< in a cluster
   timestamp wanted_, urgent_;
   std::optional<closing_round> round_;
   bool repeated_ = false, fetched_ = false;  ///< of the current round
@@ -78,3 +89,4 @@ class time_closer final : public mailed_actor {
 
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bv::runtime::want_closed)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bv::runtime::close_committed)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bv::runtime::begin_barrier)

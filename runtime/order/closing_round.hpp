@@ -40,6 +40,7 @@ class closing_round {
   /// For each shard, an index after which all stamps are past the time; nothing until every shard has one.
   [[nodiscard]] std::optional<std::vector<storage::log_index>> bounds() const {
     std::vector<storage::log_index> indexes;
+    indexes.reserve(bounds_.size());
     for (const auto& bound : bounds_) {
       if (!bound) return std::nullopt;
       indexes.push_back(*bound);

@@ -41,12 +41,16 @@ frames::closed stamp_tracker::promise(timestamp time) {
   // Before the terms are read: a vote in a term that is not reported here then carries a clock past `time`.
   clock_.observe(time);
   frames::closed report{.time_ns = time.ns};
+  report.terms.reserve(shards_.size());
+  report.leads.reserve(shards_.size());
   const std::lock_guard lock(mutex_);
   for (const auto& state : shards_) {
     const auto shard = static_cast<std::uint16_t>(report.terms.size());
     report.terms.push_back(state.term);
+    // A leader does not commit() its control batches, so it would wait for such an index until its next batch.
+    const auto committed = std::max(state.committed.value, state.in_flight.empty() ? 0 : state.commit_index.load());
     if (state.led_term.value > 0 && (state.in_flight.empty() || state.in_flight.front() > time))
-      report.leads.push_back({shard, state.led_term.value, state.committed.value, state.voters});
+      report.leads.push_back({shard, state.led_term.value, committed, state.voters});
   }
   return report;
 }

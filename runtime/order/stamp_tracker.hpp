@@ -40,6 +40,11 @@ class stamp_tracker {
   void set_voters(storage::shard_id shard, std::vector<std::uint64_t> voters);
   /// Must precede every message that the replica sends in this term.
   void set_term(storage::shard_id shard, storage::term_number term) { shards_[shard.value].term = term.value; }
+  /// Must precede every message that tells a follower of this commit, because commit() may come later.
+  void set_commit_index(storage::shard_id shard, storage::log_index index) {
+    auto& known = shards_[shard.value].commit_index;
+    if (known < index.value) known = index.value;  // only the shard's actor writes it
+  }
 
   /// Promises to stamp nothing up to `time` from now on. Omits led shards that have such a batch in flight.
   frames::closed promise(timestamp time);
@@ -65,7 +70,7 @@ class stamp_tracker {
     storage::log_index committed;
     storage::term_number led_term;  ///< 0: not led here
     std::vector<std::uint64_t> voters;
-    std::atomic<std::uint64_t> term{0};
+    std::atomic<std::uint64_t> term{0}, commit_index{0};
   };
   struct waiter {
     std::function<bool()> ready;  ///< called with the lock

@@ -43,8 +43,12 @@ caf::behavior projection_runner::make_behavior() {
         caf::anon_send(self, run_action{[this, done] { add_query(done); }});
     });
   if (auto opened = open_tables(); !opened) fail(opened.error());
-  waker_.emplace(log_, caf::actor_cast<caf::actor>(this), rules_->interests(), bounds_.projection_rest,
-                 [this] { step(); });
+  auto wanted = rules_->interests();
+  // A stopped read model waits for an operator's request.
+  if (!wanted.empty()) wanted.push_back({std::string(resumptions::key(rules_->name()).type())});
+  waker_.emplace(
+      log_, caf::actor_cast<caf::actor>(this), wanted, bounds_.projection_rest, [this] { step(); },
+      served_->positions());
   if (pending_) pending_->follow(waker_->callback());
   return {
       [](const run_action& mail) { mail.action(); },
@@ -194,6 +198,7 @@ result<void> projection_runner::switch_over() {
   ++generation_;
   served_revision_ = rules_->revision();
   BV_TRY(save_catalogue());
+  served_->positions()->set_cursors(serving_->cursors());  // they may be behind those of the old table
   served_->serve(serving_->table());
   notes_({note_level::info, "the read model " + rules_->name() + " has been rebuilt and is serving queries"});
   return tables_.drop(old);
@@ -325,12 +330,13 @@ void projection_runner::release_queries() {
 }
 
 void projection_runner::publish() {
-  served_->publish({.through = serving_ ? serving_->through() : 0,
-                    .rebuilding = building_ != nullptr,
+  if (serving_) served_->positions()->set_cursors(serving_->cursors());
+  served_->publish({.rebuilding = building_ != nullptr,
                     .rebuilt = building_ ? building_->through() : 0,
                     .failed = failed_.empty() ? stumbled_ : failed_,
                     .stopped_at = stopped_at_,
-                    .order = rules_->order()});
+                    .order = rules_->order(),
+                    .follows_log = serving_ && pending_ == nullptr});
 }
 
 }  // namespace bv::runtime

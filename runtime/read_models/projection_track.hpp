@@ -55,6 +55,7 @@ class projection_track {
   /// Includes the unwritten rows.
   [[nodiscard]] std::shared_ptr<storage::table> table() const { return rows_; }
   [[nodiscard]] const std::string& table_name() const { return name_; }
+  [[nodiscard]] const log_cursor& cursors() const { return cursors_; }
   /// Offsets of all shards together.
   [[nodiscard]] std::uint64_t through() const { return total_of(cursors_); }
   [[nodiscard]] bool has_reached(const log_cursor& target) const;

@@ -192,6 +192,8 @@ void shard_member::announce_commit(node_id to) {
 void shard_member::send(replication::message what) {
   const node_id to{what.receiver};
   replica_.publish_term();
+  if (const auto* const append = std::get_if<replication::append_request>(&what.body))
+    place_.stamps.set_commit_index(shard_, storage::log_index{append->committed});
   if (std::holds_alternative<replication::mend_request>(what.body) &&
       !place_.links.understands(to, feature::log_mending))
     return;
@@ -335,6 +337,13 @@ void shard_member::on_content(node_id from, frames::ask_end what) {
     tell_committed(from);
     place_.links.send(from, shard_, frames::end{number, sure->value});
   });
+}
+
+/// A read barrier of `from` waits for the commit index. The followers of a resting group have it.
+void shard_member::on_content(node_id from, const frames::ask_closed& /*request*/) {
+  if (replica_.rests()) return;
+  owed_commits_[from] = replica_.committed();
+  announce_commit(from);
 }
 
 /// An empty append request, which Raft allows at any time. It

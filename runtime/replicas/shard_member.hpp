@@ -87,6 +87,7 @@ class shard_member final : private replication::transport {
   void on_content(node_id from, frames::cursor what);
   void on_content(node_id, frames::snapshot what) { replica_.receive(std::move(what)); }
   void on_content(node_id from, frames::ask_end what);
+  void on_content(node_id from, const frames::ask_closed& request);
   void on_content(node_id, frames::end what) { on_end(what.number, storage::log_index{what.committed}); }
   void on_content(node_id from, const frames::lead_notice& what) { replica_.on_lead_notice(from, what.able); }
   // Of the founding: for the node, not for its shards.
@@ -95,7 +96,6 @@ class shard_member final : private replication::transport {
   // The links take it apart.
   void on_content(node_id, const frames::beat&) {}
   void on_content(node_id, const frames::gossip&) {}
-  void on_content(node_id, const frames::ask_closed&) {}
   void on_content(node_id, const frames::closed&) {}
   void on_content(node_id, const frames::interest&) {}
   void on_content(node_id, const frames::ephemeral&) {}

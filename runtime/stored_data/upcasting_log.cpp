@@ -1,6 +1,7 @@
 #include "runtime/stored_data/upcasting_log.hpp"
 
 #include <algorithm>
+#include <array>
 
 #include "base/mutation.hpp"
 #include "base/schema/contract.hpp"
@@ -47,6 +48,24 @@ std::vector<event_interest> upcasting_log::with_replaced(std::span<const event_i
         interest.ordinals.push_back(event.ordinal);
   }
   return all;
+}
+
+event_log::growth_handler upcasting_log::with_conversions(growth_handler grown) const {
+  std::vector<std::pair<event_kinds, event_kinds>> conversions;
+  for (const auto& [name, type] : types_)
+    for (const auto& event : type->contract().events()) {
+      if (!event.replaced_by) continue;
+      const std::array stored{event_interest{name, {event.ordinal}}};
+      const std::array current{event_interest{name, {current_ordinal(*type, event.ordinal)}}};
+      conversions.emplace_back(event_kinds::of(stored), event_kinds::of(current));
+    }
+  if (conversions.empty() || mutated("dormant-reader-misses-replaced-event")) return grown;
+  return [conversions, grown = std::move(grown)](storage::shard_id shard, const event_kinds& stored) {
+    auto kinds = stored;
+    for (const auto& [replaced, current] : conversions)
+      if (stored.may_share(replaced)) kinds.add(current);
+    grown(shard, kinds);
+  };
 }
 
 result<event_page> upcasting_log::converted(result<event_page> page) const {

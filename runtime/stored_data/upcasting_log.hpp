@@ -22,6 +22,8 @@ class upcasting_log final : public event_log {
 
   /// Error `event_replaced` if `reader`, such as "the read model totals", names an event that it would never receive.
   [[nodiscard]] result<void> check_interests(const std::string& reader, std::span<const event_interest> wanted) const;
+  /// The stored events that a reader with these interests gets.
+  [[nodiscard]] std::vector<event_interest> with_replaced(std::span<const event_interest> wanted) const;
 
   using event_log::read;
   result<event_page> read(storage::shard_id shard, storage::event_offset after, std::size_t size_bytes_max,
@@ -35,13 +37,17 @@ class upcasting_log final : public event_log {
   result<event_page> read_appended(storage::shard_id shard, storage::event_offset after, std::size_t size_bytes_max,
                                    std::span<const event_interest> wanted) override;
   storage::event_offset appended_end(storage::shard_id shard) const override { return stored_.appended_end(shard); }
-  std::shared_ptr<void> follow_appended(const growth_handler& grown) override { return stored_.follow_appended(grown); }
+  std::shared_ptr<void> follow_appended(const growth_handler& grown) override {
+    return stored_.follow_appended(with_conversions(grown));
+  }
   /// As stored.
   result<std::vector<logged_event>> history(const entity_key& entity, std::uint64_t after_version,
                                             std::size_t count_max) override {
     return stored_.history(entity, after_version, count_max);
   }
-  std::shared_ptr<void> follow(growth_handler grown) override { return stored_.follow(std::move(grown)); }
+  std::shared_ptr<void> follow(growth_handler grown) override {
+    return stored_.follow(with_conversions(std::move(grown)));
+  }
   bool led_here(storage::shard_id shard) const override { return stored_.led_here(shard); }
   result<storage::event_offset> end_of_epoch(storage::shard_id shard, std::uint64_t epoch) override {
     return stored_.end_of_epoch(shard, epoch);
@@ -53,7 +59,8 @@ class upcasting_log final : public event_log {
  private:
   [[nodiscard]] const aggregate_type* find_type(std::string_view name) const;
   [[nodiscard]] bool may_convert(std::span<const event_interest> wanted) const;
-  [[nodiscard]] std::vector<event_interest> with_replaced(std::span<const event_interest> wanted) const;
+  /// Announces a replaced event also as the event that it becomes.
+  [[nodiscard]] growth_handler with_conversions(growth_handler grown) const;
   [[nodiscard]] result<event_page> converted(result<event_page> page) const;
 
   event_log& stored_;

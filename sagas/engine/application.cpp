@@ -7,6 +7,7 @@
 
 #include "runtime/handler_fault.hpp"
 #include "runtime/note_limiter.hpp"
+#include "runtime/read_models/consistent_query.hpp"
 #include "runtime/read_models/members_projection.hpp"
 #include "runtime/read_models/retractions_projection.hpp"
 #include "runtime/user_code.hpp"
@@ -22,30 +23,48 @@ void append(std::vector<Each>& all, const std::vector<Each>& more) {
 }
 
 /// The served tables of a node, by name.
-struct all_views final : runtime::facts {
-  std::optional<bytes> find(std::string_view projection, std::string_view key) const override {
-    const auto view = by_name.find(projection);
-    return view == by_name.end() ? std::nullopt : view->second->get(key).value_or(std::nullopt);
+using all_views = std::map<std::string, std::shared_ptr<const runtime::projection_view>, std::less<>>;
+
+/// The read models as one call of a query sees them.
+class observed_views final : public runtime::facts {
+ public:
+  observed_views(const all_views& views, const runtime::observed_query::observer& on_use)
+      : views_(views), on_use_(on_use) {}
+
+  [[nodiscard]] const runtime::projection_view* find_view(std::string_view name) const {
+    const auto found = views_.find(name);
+    if (found == views_.end() || !found->second) return nullptr;
+    if (on_use_) on_use_(*found->second);
+    return found->second.get();
   }
-  std::map<std::string, std::shared_ptr<const runtime::projection_view>, std::less<>> by_name;
+  std::optional<bytes> find(std::string_view projection, std::string_view key) const override {
+    const auto* const view = find_view(projection);
+    return view == nullptr ? std::nullopt : view->get(key).value_or(std::nullopt);
+  }
+
+ private:
+  const all_views& views_;
+  const runtime::observed_query::observer& on_use_;
 };
 
 /// A query that may look into the other read models too.
-class informed_query final : public runtime::query_handler {
+class informed_query final : public runtime::observed_query {
  public:
-  informed_query(std::unique_ptr<runtime::query_handler> query, std::shared_ptr<const all_views> views,
-                 runtime::note_handler notes)
-      : query_(std::move(query)), views_(std::move(views)), notes_(std::move(notes)) {}
+  informed_query(std::unique_ptr<runtime::query_handler> query, const runtime::projection_view* own,
+                 std::shared_ptr<const all_views> views, runtime::note_handler notes)
+      : observed_query(own), query_(std::move(query)), views_(std::move(views)), notes_(std::move(notes)) {}
 
   const schema::query_contract& contract() const override { return query_->contract(); }
   void when_caught_up(const std::function<void(result<void>)>& done) const override { query_->when_caught_up(done); }
   result<bytes> answer(bytes_view parameters, const runtime::asking& from, std::string_view tenant) const override {
+    return answer_observed(parameters, from, tenant, {});
+  }
+  result<bytes> answer_observed(bytes_view parameters, const runtime::asking& from, std::string_view tenant,
+                                const observer& on_use) const override {
+    const observed_views views(*views_, on_use);
     auto informed = from;
-    informed.known = views_.get();
-    informed.find_view = [this](std::string_view name) -> const runtime::projection_view* {
-      const auto found = views_->by_name.find(name);
-      return found == views_->by_name.end() ? nullptr : found->second.get();
-    };
+    informed.known = &views;
+    informed.find_view = [&views](std::string_view name) { return views.find_view(name); };
     const auto title = [&] { return "query " + contract().name(); };
     auto response = runtime::run_user_code(title, [&] { return query_->answer(parameters, informed, tenant); });
     if (response || !runtime::is_handler_fault(response.error())) return response;
@@ -82,19 +101,18 @@ class saga_queries : public std::enable_shared_from_this<saga_queries> {
         std::ranges::find_if(queries_, [&](const auto& query) { return query->contract().name() == name; });
     if (found == queries_.end())
       return reply(failure(error_kind::not_found, "unknown_query", "there is no query '" + name + "'", name));
-    const auto call =
-        std::make_shared<const request>(request{**found, std::move(tenant), std::move(parameters), std::move(reply)});
-    entities_.when_current({}, then(call, &saga_queries::catch_up));
+    catch_up(std::make_shared<request>(
+        request{{entities_, **found}, std::move(tenant), std::move(parameters), std::move(reply)}));
   }
 
  private:
   struct request {
-    const runtime::query_handler& query;
+    runtime::consistent_query query;
     std::string tenant;
     bytes parameters;
     service_handler reply;
   };
-  using request_ptr = std::shared_ptr<const request>;
+  using request_ptr = std::shared_ptr<request>;
 
   std::function<void(result<void>)> then(const request_ptr& call, void (saga_queries::*next)(const request_ptr&)) {
     return [weak = weak_from_this(), call, next](const result<void>& waited) {
@@ -103,7 +121,7 @@ class saga_queries : public std::enable_shared_from_this<saga_queries> {
     };
   }
 
-  void catch_up(const request_ptr& call) { call->query.when_caught_up(then(call, &saga_queries::enqueue)); }
+  void catch_up(const request_ptr& call) { call->query.prepare(then(call, &saga_queries::enqueue)); }
 
   void enqueue(const request_ptr& call) {
     if (!host_.in_background) return answer(call);
@@ -117,7 +135,8 @@ class saga_queries : public std::enable_shared_from_this<saga_queries> {
     from.source = runtime::origin::saga;
     from.now = time_.now();
     from.grants = [](std::string_view) { return true; };
-    call->reply(call->query.answer(call->parameters, from, call->tenant));
+    auto response = call->query.answer(call->parameters, from, call->tenant);
+    response ? call->reply(*std::move(response)) : catch_up(call);
   }
 
   const query_handlers queries_;
@@ -217,9 +236,9 @@ query_handlers application::queries(const view_finder& find) const {
   query_handlers all;
   const auto served = std::make_shared<all_views>();
   for (const auto& one : views_) {
-    const auto view = served->by_name[one.rules->name()] = find(one.rules->name());
+    const auto view = (*served)[one.rules->name()] = find(one.rules->name());
     for (const auto& make : one.queries)
-      all.push_back(std::make_unique<informed_query>(make(view), served, engine_->notes));
+      all.push_back(std::make_unique<informed_query>(make(view), view.get(), served, engine_->notes));
   }
   return all;
 }

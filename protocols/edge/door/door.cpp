@@ -18,6 +18,7 @@
 #include "protocols/edge/rights/open_views.hpp"
 #include "runtime/cluster/ephemeral_channel.hpp"
 #include "runtime/mirror/pending_topic.hpp"
+#include "runtime/read_models/consistent_query.hpp"
 #include "runtime/read_models/control.hpp"
 
 namespace bv::edge {
@@ -115,7 +116,7 @@ result<event_filter> what_he_may_hear(const guard& entities, const caller& who, 
 
 }  // namespace
 
-struct door::parts {
+struct door::parts : std::enable_shared_from_this<parts> {
   parts(node_behind of, const door_options& how)
       : node(std::move(of)),
         guarded(completed_for(node, how.guarded)),
@@ -174,13 +175,54 @@ struct door::parts {
     };
   }
 
-  [[nodiscard]] reading_room::preparation as_level_as(
-      runtime::consistency wanted, const std::shared_ptr<const runtime::query_handler>& query) const {
-    if (wanted == runtime::consistency::stale) return as_level_as(wanted);
-    return [&behind = node.entities, query](const handler<void>& then) {
-      behind.when_current(
-          {}, [query, then](const result<void>& current) { current ? query->when_caught_up(then) : then(current); });
+  struct query_call {
+    caller who;
+    const runtime::query_handler& query;
+    bytes parameters;
+    bool accepts_stale;
+    runtime::consistent_query execution;
+    handler<bytes> answer;
+  };
+  using query_call_ptr = std::shared_ptr<query_call>;
+
+  static void prepare(const query_call_ptr& call, const handler<void>& then) {
+    call->accepts_stale ? then({}) : call->execution.prepare(then);
+  }
+
+  void run(const query_call_ptr& call, const reading_room::preparation& first) {
+    room->read<std::optional<bytes>>(
+        call->who, first, [this, call] { return response_to(*call); },
+        [self = shared_from_this(), call](result<std::optional<bytes>> found) {
+          if (!found) return call->answer(failure(found.error()));
+          if (*found) return call->answer(**std::move(found));
+          self->run(call, std::bind_front(&parts::prepare, call));
+        });
+  }
+
+  /// Nothing if the call must be prepared again.
+  result<std::optional<bytes>> response_to(query_call& call) const {
+    const auto& who = call.who;
+    runtime::asking from{{.principal = who.principal(), .source = who.source(), .roles = who.role_names()}, now()};
+    from.accepts_stale = call.accepts_stale;
+    from.grants = [&](std::string_view scope) { return holds(who.scopes(), scope); };
+    from.signals = [&](const entity_key& entity, std::string_view name) {
+      auto active = guarded.signals->active(entity, name);
+      if (!node.is_blocked || active.empty()) return active;
+      call.execution.use_all_models();
+      std::erase_if(active, [&](const runtime::active_signal& signal) {
+        return node.is_blocked(entity.tenant(), signal.principal, call.who.principal());
+      });
+      return active;
     };
+    from.may_read = [&](const entity_key& entity) { return entities.check_full_read(who, entity); };
+    const auto reader = entities.visibility_of(who);
+    from.reads_source = [&](std::string_view origin) { return reader.may_read_source({}, origin); };
+    if (keys) from.open = [&](std::string_view sealed) { return keys->open(sealed); };
+    auto response = call.execution.answer(call.parameters, from, who.tenant());
+    if (!response) return std::optional<bytes>();
+    BV_ASSIGN(auto found, *std::move(response));
+    BV_TRY(source.redaction.redact(call.query.contract().answer(), found, {}, reader));
+    return std::optional(std::move(found));
   }
 };
 
@@ -226,33 +268,16 @@ void door::query(const caller& who, const schema::query_contract& which, bytes p
   const auto number = static_cast<std::size_t>(std::ranges::find(queries(), &which) - queries().begin());
   const auto gate = read_gate::of_query(entities(), who, which, parameters);
   if (!gate) return answer(failure(gate.error()));
-  parts_->room->read<bytes>(
-      who,
-      [&gate, catch_up = parts_->as_level_as(wanted, parts_->node.queries.at(number))](const handler<void>& then) {
-        gate->check([catch_up, then](const result<void>& allowed) { allowed ? catch_up(then) : then(allowed); });
-      },
-      [query = parts_->node.queries.at(number), parameters = std::move(parameters), who, keys = parts_->keys,
-       redaction = parts_->source.redaction, now = parts_->now, signals = parts_->guarded.signals, wanted,
-       checked = entities(), is_blocked = parts_->node.is_blocked]() -> result<bytes> {
-        runtime::asking from{{.principal = who.principal(), .source = who.source(), .roles = who.role_names()}, now()};
-        from.accepts_stale = wanted == runtime::consistency::stale;
-        from.grants = [&](std::string_view scope) { return holds(who.scopes(), scope); };
-        from.signals = [&](const entity_key& entity, std::string_view name) {
-          auto active = signals->active(entity, name);
-          std::erase_if(active, [&](const runtime::active_signal& signal) {
-            return is_blocked && is_blocked(entity.tenant(), signal.principal, who.principal());
-          });
-          return active;
-        };
-        from.may_read = [&](const entity_key& entity) { return checked.check_full_read(who, entity); };
-        const auto reader = checked.visibility_of(who);
-        from.reads_source = [&](std::string_view source) { return reader.may_read_source({}, source); };
-        if (keys) from.open = [&](std::string_view sealed) { return keys->open(sealed); };
-        BV_ASSIGN(auto found, query->answer(parameters, from, who.tenant()));
-        BV_TRY(redaction.redact(query->contract().answer(), found, {}, reader));
-        return found;
-      },
-      gate->before(std::move(answer)));
+  const auto& handling = *parts_->node.queries.at(number);
+  const auto call = std::make_shared<parts::query_call>(parts::query_call{who,
+                                                                          handling,
+                                                                          std::move(parameters),
+                                                                          wanted == runtime::consistency::stale,
+                                                                          {parts_->node.entities, handling},
+                                                                          gate->before(std::move(answer))});
+  parts_->run(call, [&](const handler<void>& then) {
+    gate->check([call, then](const result<void>& allowed) { allowed ? parts::prepare(call, then) : then(allowed); });
+  });
 }
 
 void door::history(const caller& who, const entity_key& entity, std::uint64_t after_version, std::size_t count_max,

@@ -1,4 +1,4 @@
-"""A checkout and a lone command stay within their budgets, so that new features cannot make them slower unnoticed."""
+"""A checkout, a lone command and a query stay within their budgets, so that new features cannot make them slower unnoticed."""
 import shutil
 import unittest
 
@@ -19,6 +19,9 @@ class budgets_test(unittest.TestCase):
         counts = operation_counts.checkout_counts()
         self.assertEqual(counts.keys(), {"fsyncs", "allocations", "puts"})
         self.check(counts)
+
+    def test_allocations_of_a_consistent_list(self) -> None:
+        self.check({f"list_{shards}": operation_counts.lone_list_allocations(shards) for shards in (16, 64)})
 
     @long_only
     def test_instructions_of_a_checkout(self) -> None:

@@ -10,7 +10,7 @@ from pathlib import Path
 
 from bv_node import Node, eventually, pause, temporary_folder
 from cluster import Cluster
-from probed_node import ProbedNode, context_switches
+from probed_node import ProbedNode, attach_probe, context_switches
 from raw_clients import RawClients, post
 
 # Name: (description, budget)
@@ -21,6 +21,8 @@ BUDGETS = {
     "puts": ("read-model puts per checkout", 12),
     "switches_1": ("context switches of a lone command, one node", 6),
     "switches_3": ("context switches of a lone command, three nodes", 20),
+    "list_16": ("allocations of a consistent list, three nodes, 16 shards", 400),
+    "list_64": ("allocations of a consistent list, three nodes, 64 shards", 400),
 }
 SHARDS, SKUS, CLIENTS = 16, 200, 128
 LONE_CHECKOUTS, WARM_UP_CHECKOUTS, MEASURED_CHECKOUTS = 40, 256, 1000
@@ -29,6 +31,7 @@ CALLGRIND_WARM_UP_SLOWDOWN = 50  # at the real speed, requests would time out
 WRITE_DELAY_S_MAX = 10  # more than the time for which the node keeps derived rows in memory
 DRAIN_INTERVAL_S, CALLGRIND_DRAIN_INTERVAL_S, DRAIN_INTERVALS_MAX = 0.75, 5, 40
 LONE_CARTS, COMMANDS_PER_CART = 50, 8
+LISTS_PER_RUN, LIST_RUNS = 200, 5
 
 
 class Shop:
@@ -168,3 +171,18 @@ def lone_command_switches(node_count: int) -> float:
         before = sum(map(context_switches, nodes))
         client.send(requests * COMMANDS_PER_CART)
         return (sum(map(context_switches, nodes)) - before) / (LONE_CARTS * COMMANDS_PER_CART)
+
+
+def lone_list_allocations(shards: int) -> float:
+    """Of three nodes together, for an empty list of orders. Heartbeats count too, so the run with the fewest is taken."""
+    with temporary_folder() as folder, closing(Cluster(folder, shards=shards)) as cluster:
+        probes = [attach_probe(node) for node in cluster.nodes.values()]
+        cluster.start()
+        request = b"GET /api/orders HTTP/1.1\r\nHost: 127.0.0.1\r\nX-User-Id: ann\r\n\r\n"
+        counts = []
+        with closing(RawClients(cluster.nodes["a"].port, 1)) as client:
+            for _ in range(LIST_RUNS):
+                before = sum(probe.allocations for probe in probes)
+                client.send([request] * LISTS_PER_RUN)
+                counts.append((sum(probe.allocations for probe in probes) - before) / LISTS_PER_RUN)
+        return min(counts)

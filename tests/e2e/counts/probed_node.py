@@ -36,13 +36,25 @@ def probe_instructions(profile: str) -> int:
     return sum(map(int, re.findall(r"^[-+*\d]\S* (\d+)$", own_lines, re.M)))
 
 
+def create_probe_file(path: Path) -> ProbeState:
+    path.write_bytes(bytes(ctypes.sizeof(ProbeState)))
+    with open(path, "r+b") as file:
+        return ProbeState.from_buffer(mmap.mmap(file.fileno(), 0))
+
+
+def attach_probe(node: Node) -> ProbeState:
+    """For a node that has not started yet, such as a member of a cluster."""
+    command = node.command
+    node.command = lambda: [ROOT / "tools/probe/run", *command()]
+    node.settings["PROBE_FILE"] = node.folder / "probe"
+    return create_probe_file(node.folder / "probe")
+
+
 class ProbedNode(Node):
     def __init__(self, folder: Path, under_callgrind: bool) -> None:
         super().__init__(folder, {"BV_NODE_SAMPLE_DATA": "false", "BV_HTTP_IDLE_TIMEOUT_MS": 3_600_000, "PROBE_FILE": folder / "probe"})
         self.under_callgrind, self.dumped_instructions = under_callgrind, 0
-        (self.folder / "probe").write_bytes(bytes(ctypes.sizeof(ProbeState)))
-        with open(self.folder / "probe", "r+b") as file:
-            self.probe = ProbeState.from_buffer(mmap.mmap(file.fileno(), 0))
+        self.probe = create_probe_file(self.folder / "probe")
 
     def command(self) -> list[str | Path]:
         callgrind = ["valgrind", "--quiet", "--tool=callgrind", "--instr-atstart=no", "--fair-sched=yes", "--dump-line=no",

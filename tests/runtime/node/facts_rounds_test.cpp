@@ -45,7 +45,7 @@ struct asking_node {
     run();
   }
   void begin() {
-    caf::anon_send(rounds, follow_runners{{projection}});
+    caf::anon_send(rounds, follow_runners{{read_model_runner{projection}}});
     run();
   }
   void end() {
@@ -54,12 +54,14 @@ struct asking_node {
   }
 
   using answer = std::shared_ptr<std::optional<result<void>>>;
-  answer ask(duration at_most = 5s) {
+  answer ask(duration at_most = 5s, read_model_list models = {}) {
     auto place = std::make_shared<std::optional<result<void>>>();
-    caf::anon_send(rounds, ask_current{at_most, [place](result<void> outcome) {
+    caf::anon_send(rounds, ask_current{at_most,
+                                       [place](result<void> outcome) {
                                          CHECK_FALSE(place->has_value());
                                          *place = std::move(outcome);
-                                       }});
+                                       },
+                                       std::move(models)});
     run();
     return place;
   }
@@ -121,6 +123,21 @@ TEST_CASE("facts rounds: who asks while a round is under way waits for the next 
   CHECK(code_of(second) == "fine");
   CHECK(code_of(third) == "fine");
   CHECK(node.levels.empty());
+}
+
+TEST_CASE("facts rounds: a read model that hangs delays only the requests that use it, and is asked once") {
+  asking_node node;
+  const auto first = node.ask();
+  node.shards_are({});
+  const auto second = node.ask();
+  node.shards_are({});
+  const auto unrelated = node.ask(5s, std::make_shared<std::vector<const served_projection*>>());
+  node.shards_are({});
+  CHECK(code_of(unrelated) == "fine");
+  CHECK(node.asked.size() == 1);
+  node.projection_is_level();
+  CHECK(code_of(first) == "fine");
+  CHECK_FALSE(second->has_value());
 }
 
 TEST_CASE("facts rounds: an error of the logs is the answer") {

@@ -18,6 +18,8 @@ namespace bv::test {
 struct skewed_cluster {
   static constexpr timestamp beginning{1'893'456'000'000'000'000};
 
+  using handler_list = std::vector<std::shared_ptr<runtime::event_handler>>;
+
   struct member {
     member(const sim::event_heap& time, std::uint64_t id) : hello(hello_of(id, 1)), clock(time) {
       hello.feature_level = runtime::own_feature_level();
@@ -56,6 +58,7 @@ struct skewed_cluster {
             .aggregates = {make_counter()},
             .projections = {std::make_shared<sequence_view>(),
                             std::make_shared<sequence_view>(runtime::event_order::per_entity, "unordered")},
+            .handlers = make_handler ? std::vector{make_handler()} : handler_list{},
             .notes =
                 [this](const runtime::note& logged) {
                   if (logged.level == runtime::note_level::error) errors += logged.message;
@@ -127,6 +130,7 @@ struct skewed_cluster {
   sim::trace trace{{}};
   sim::network net;
   sim::switchboard board;
+  std::function<std::shared_ptr<runtime::event_handler>()> make_handler;  ///< optional: one for each start
   std::string errors;
   std::uint64_t starts = 0;
   std::int64_t sent = 0;

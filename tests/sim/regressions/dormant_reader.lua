@@ -5,7 +5,9 @@ aggregate("jar", {
   events = {added = {}, shaken = {}, credited = {cents = "integer", since = 2}},
   upcast = {added = {to = "credited", convert = function() return {cents = 100} end}},
   decide = function(_, command) return {command[1] == "add" and "added" or "shaken"} end,
-  evolve = function(state, event) state.cents = state.cents + (event.cents or 0) end,
+  evolve = function(state, event)
+    if event[1] == "credited" then state.cents = state.cents + event.cents end
+  end,
 })
 
 view("savings", {

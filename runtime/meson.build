@@ -27,7 +27,7 @@ runtime_sources = files(
   'node/cluster_sight.cpp', 'node/committed_log.cpp', 'node/facts_rounds.cpp', 'node/kinds_index.cpp',
   'node/membership_keeper.cpp', 'node/node.cpp', 'node/node_end.cpp', 'node/node_metrics.cpp', 'node/node_spawn.cpp',
   'node/retention_runner.cpp', 'node/router.cpp', 'node/scheduler.cpp', 'node/time_closer.cpp',
-  'order/commit_order.cpp', 'order/read_barrier.cpp', 'order/stamp_tracker.cpp', 'order/stored_stamps.cpp',
+  'order/commit_order.cpp', 'progress/read_barrier.cpp', 'order/stamp_tracker.cpp', 'order/stored_stamps.cpp',
   'progress/dormant_cursors.cpp', 'read_models/consistent_query.cpp', 'read_models/control.cpp', 'read_models/projection_runner.cpp',
   'read_models/members_projection.cpp', 'read_models/membership_periods.cpp', 'read_models/retractions_projection.cpp',
   'read_models/page_rows.cpp', 'read_models/row_buffer.cpp',

@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "runtime/log/event_log.hpp"
-#include "runtime/progress/reader_progress.hpp"
+#include "runtime/log/reader_progress.hpp"
 #include "runtime/run_action.hpp"
 
 namespace bv::runtime {
@@ -38,12 +38,13 @@ class log_waker {
     state_->progress = progress ? std::move(progress) : std::make_shared<reader_progress>(log.shard_count());
     state_->marks = std::vector<std::atomic<bool>>(log.shard_count());
     for (auto& mark : state_->marks) mark = true;
-    const auto interval = checkpoint_interval(log.shard_count());
-    following_ = log.follow([state = state_, &log, interval](storage::shard_id shard, const event_kinds& grown) {
+    state_->checkpoint_interval = checkpoint_interval(log.shard_count());
+    state_->checkpoint_shift = state_->checkpoint_interval / log.shard_count();
+    following_ = log.follow([state = state_, &log](storage::shard_id shard, const event_kinds& grown) {
       const auto end = log.end(shard);
       if (grown.may_share(state->wanted))
         state->progress->add_wanted(shard, end);
-      else if (state->progress->add_unwanted(shard, end).value >= (end.value & ~(interval - 1)))
+      else if (!passes_checkpoint(*state, shard, state->progress->add_unwanted(shard, end), end))
         return;
       state->marks[shard.value] = true;
       wake(state);
@@ -52,7 +53,7 @@ class log_waker {
     wake(state_);
   }
 
-  /// A dormant follower gets a turn when the end of a shard passes a multiple of this power of two.
+  /// A dormant follower gets a turn once in so many events of a shard. A power of two.
   static std::uint64_t checkpoint_interval(std::uint16_t shard_count) {
     constexpr std::uint64_t all_shards = 65'536, one_shard_min = 256, one_shard_max = 4096;
     return std::bit_floor(std::clamp(all_shards / shard_count, one_shard_min, one_shard_max));
@@ -97,6 +98,7 @@ class log_waker {
     event_kinds wanted;
     duration rest;
     std::shared_ptr<reader_progress> progress;
+    std::uint64_t checkpoint_interval = 0, checkpoint_shift = 0;
     int busy_rests = 0;                    ///< only the follower uses it
     std::vector<std::atomic<bool>> marks;  ///< by shard
     std::atomic<bool> grown{false};        ///< since the last turn began
@@ -105,6 +107,13 @@ class log_waker {
     std::atomic<bool> closed{false};
   };
   using shared_state = std::shared_ptr<state>;
+
+  /// The checkpoints of each shard are shifted, so that shards which grow equally do not reach theirs together.
+  static bool passes_checkpoint(const state& of, storage::shard_id shard, storage::event_offset from,
+                                storage::event_offset to) {
+    const auto shift = shard.value * of.checkpoint_shift;
+    return from.value + shift < ((to.value + shift) & ~(of.checkpoint_interval - 1));
+  }
 
   static void act(const shared_state& of) {
     if (!of->closed) of->action();

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "runtime/log/projection.hpp"
-#include "runtime/progress/reader_progress.hpp"
+#include "runtime/log/reader_progress.hpp"
 #include "storage/table.hpp"
 
 namespace bv::runtime {

@@ -13,7 +13,6 @@
 
 #include "runtime/cluster/ephemeral_channel.hpp"
 #include "runtime/inspection/inspector.hpp"
-#include "runtime/log/served_facts.hpp"
 #include "runtime/log/subscription_runner.hpp"
 #include "runtime/mirror/log_mirror.hpp"
 #include "runtime/mirror/node_source.hpp"
@@ -22,6 +21,7 @@
 #include "runtime/node/node.hpp"
 #include "runtime/node/router.hpp"
 #include "runtime/read_models/control.hpp"
+#include "runtime/read_models/served_facts.hpp"
 #include "runtime/replicas/durable_mailer.hpp"
 #include "runtime/replicas/shard_actor.hpp"
 #include "runtime/stored_data/upcasting_log.hpp"

@@ -5,8 +5,8 @@
 
 #include "runtime/mailed_actor.hpp"
 #include "runtime/order/closing_round.hpp"
-#include "runtime/order/read_barrier.hpp"
 #include "runtime/order/stamp_tracker.hpp"
+#include "runtime/progress/read_barrier.hpp"
 #include "runtime/replicas/shard_links.hpp"
 
 namespace bv::runtime {

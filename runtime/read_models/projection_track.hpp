@@ -65,7 +65,8 @@ class projection_track {
 
  private:
   /// Events of all shards that may have been passed over since the cursors were last written: a start reads them again.
-  static constexpr std::uint64_t unwritten_events_max = 10'000;
+  /// A dormant read model adds those since its last turn (log_waker.hpp).
+  static constexpr std::uint64_t unwritten_events_max = 5'000;
   static constexpr std::size_t pending_page_events_max = 256;
   static constexpr std::size_t cache_size_bytes_max = std::size_t{8} << 20;
   static constexpr std::size_t unwritten_bytes_max = std::size_t{16} << 20;

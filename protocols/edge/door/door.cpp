@@ -8,17 +8,17 @@
 #include "base/schema/tombstone.hpp"
 #include "protocols/edge/cluster_json.hpp"
 #include "protocols/edge/door/inspection.hpp"
+#include "protocols/edge/door/query_call.hpp"
 #include "protocols/edge/door/read_gate.hpp"
-#include "protocols/edge/door/reading_room.hpp"
 #include "protocols/edge/live/log_merge.hpp"
 #include "protocols/edge/live/pending_signal.hpp"
 #include "protocols/edge/live/signal_exchange.hpp"
 #include "protocols/edge/members/member_index.hpp"
 #include "protocols/edge/read_models_json.hpp"
 #include "protocols/edge/rights/open_views.hpp"
+#include "protocols/edge/shares/reading_room.hpp"
 #include "runtime/cluster/ephemeral_channel.hpp"
 #include "runtime/mirror/pending_topic.hpp"
-#include "runtime/read_models/consistent_query.hpp"
 #include "runtime/read_models/control.hpp"
 
 namespace bv::edge {
@@ -116,7 +116,7 @@ result<event_filter> what_he_may_hear(const guard& entities, const caller& who, 
 
 }  // namespace
 
-struct door::parts : std::enable_shared_from_this<parts> {
+struct door::parts {
   parts(node_behind of, const door_options& how)
       : node(std::move(of)),
         guarded(completed_for(node, how.guarded)),
@@ -145,6 +145,7 @@ struct door::parts : std::enable_shared_from_this<parts> {
   const event_source source;
   const std::shared_ptr<reading_room> room;
   const std::shared_ptr<bulkhead> streams;
+  const query_call::environment for_queries{entities, source, *guarded.signals, *room, keys, now};
   hub live;
   std::optional<inspection> inspected;
   std::shared_ptr<const void> pending_subscription;
@@ -173,56 +174,6 @@ struct door::parts : std::enable_shared_from_this<parts> {
         catch_up(then);
       });
     };
-  }
-
-  struct query_call {
-    caller who;
-    const runtime::query_handler& query;
-    bytes parameters;
-    bool accepts_stale;
-    runtime::consistent_query execution;
-    handler<bytes> answer;
-  };
-  using query_call_ptr = std::shared_ptr<query_call>;
-
-  static void prepare(const query_call_ptr& call, const handler<void>& then) {
-    call->accepts_stale ? then({}) : call->execution.prepare(then);
-  }
-
-  void run(const query_call_ptr& call, const reading_room::preparation& first) {
-    room->read<std::optional<bytes>>(
-        call->who, first, [this, call] { return response_to(*call); },
-        [self = shared_from_this(), call](result<std::optional<bytes>> found) {
-          if (!found) return call->answer(failure(found.error()));
-          if (*found) return call->answer(**std::move(found));
-          self->run(call, std::bind_front(&parts::prepare, call));
-        });
-  }
-
-  /// Nothing if the call must be prepared again.
-  result<std::optional<bytes>> response_to(query_call& call) const {
-    const auto& who = call.who;
-    runtime::asking from{{.principal = who.principal(), .source = who.source(), .roles = who.role_names()}, now()};
-    from.accepts_stale = call.accepts_stale;
-    from.grants = [&](std::string_view scope) { return holds(who.scopes(), scope); };
-    from.signals = [&](const entity_key& entity, std::string_view name) {
-      auto active = guarded.signals->active(entity, name);
-      if (!node.is_blocked || active.empty()) return active;
-      call.execution.use_all_models();
-      std::erase_if(active, [&](const runtime::active_signal& signal) {
-        return node.is_blocked(entity.tenant(), signal.principal, call.who.principal());
-      });
-      return active;
-    };
-    from.may_read = [&](const entity_key& entity) { return entities.check_full_read(who, entity); };
-    const auto reader = entities.visibility_of(who);
-    from.reads_source = [&](std::string_view origin) { return reader.may_read_source({}, origin); };
-    if (keys) from.open = [&](std::string_view sealed) { return keys->open(sealed); };
-    auto response = call.execution.answer(call.parameters, from, who.tenant());
-    if (!response) return std::optional<bytes>();
-    BV_ASSIGN(auto found, *std::move(response));
-    BV_TRY(source.redaction.redact(call.query.contract().answer(), found, {}, reader));
-    return std::optional(std::move(found));
   }
 };
 
@@ -268,16 +219,9 @@ void door::query(const caller& who, const schema::query_contract& which, bytes p
   const auto number = static_cast<std::size_t>(std::ranges::find(queries(), &which) - queries().begin());
   const auto gate = read_gate::of_query(entities(), who, which, parameters);
   if (!gate) return answer(failure(gate.error()));
-  const auto& handling = *parts_->node.queries.at(number);
-  const auto call = std::make_shared<parts::query_call>(parts::query_call{who,
-                                                                          handling,
-                                                                          std::move(parameters),
-                                                                          wanted == runtime::consistency::stale,
-                                                                          {parts_->node.entities, handling},
-                                                                          gate->before(std::move(answer))});
-  parts_->run(call, [&](const handler<void>& then) {
-    gate->check([call, then](const result<void>& allowed) { allowed ? parts::prepare(call, then) : then(allowed); });
-  });
+  const std::shared_ptr<const query_call::environment> around(parts_, &parts_->for_queries);
+  std::make_shared<query_call>(around, who, *parts_->node.queries.at(number), std::move(parameters), wanted)
+      ->start(*gate, std::move(answer));
 }
 
 void door::history(const caller& who, const entity_key& entity, std::uint64_t after_version, std::size_t count_max,

@@ -7,10 +7,10 @@
 #include "base/schema/tombstone.hpp"
 #include "base/schema/vocabulary.hpp"
 #include "protocols/edge/door/read_gate.hpp"
-#include "protocols/edge/door/reading_room.hpp"
 #include "protocols/edge/door/sealed_node.hpp"
 #include "protocols/edge/members/member_index.hpp"
 #include "protocols/edge/receipts/own_ids.hpp"
+#include "protocols/edge/shares/reading_room.hpp"
 #include "protocols/edge/trial_json.hpp"
 
 namespace bv::edge {

@@ -231,13 +231,11 @@ class idle_sums final : public runtime::projection {
   }
 };
 
-TEST_CASE("node: who wants nothing of the log keeps up with it all the same, a little later") {
+TEST_CASE("node: a read model that wants none of the events is current at once") {
   storage::memory_disk disk(4);
   node_world world(disk);
   world.start({std::make_shared<idle_sums>()}, {});
   for (int i = 0; i < 10; ++i) world.add("a", 1);
-  CHECK(world.node->projection_of("idle")->status().events_behind == 10);
-  world.advance(std::chrono::milliseconds{200});
   CHECK(world.node->projection_of("idle")->status().events_behind == 0);
 }
 

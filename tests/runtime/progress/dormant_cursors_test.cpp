@@ -1,4 +1,4 @@
-// covers: runtime/log/log_waker.hpp runtime/progress/reader_progress.hpp
+// covers: runtime/log/log_waker.hpp runtime/log/reader_progress.hpp
 #include <chrono>
 #include <memory>
 #include <vector>
@@ -102,10 +102,10 @@ TEST_CASE("dormant readers: their stored cursors stay within a bound of the log'
   node_world world(disk);
   world.start({std::make_shared<reminder_sums>()}, {std::make_shared<selective_handler>()});
   const auto interval = runtime::log_waker::checkpoint_interval(node_world::shard_count);
-  for (std::uint64_t i = 0; i < 3 * interval + 10; ++i) world.add("a", 1);
-  CHECK(stored_cursor_of_a(world.store) == 3 * interval);
+  for (std::uint64_t i = 0; i < 4 * interval; ++i) world.add("a", 1);
+  CHECK(stored_cursor_of_a(world.store) > 3 * interval);
   const auto row = world.node->projection_of("sums")->get(runtime::cursor_key(shard_of_a()));
-  CHECK(row.value() == std::to_string(3 * interval));
+  CHECK(std::stoull(row.value().value()) > 2 * interval);
 }
 
 TEST_CASE("dormant readers: retention passes a dormant subscription, but not an event that it still wants") {
@@ -126,6 +126,21 @@ TEST_CASE("dormant readers: retention passes a dormant subscription, but not an 
   world.ask("a", distant_reminder);
   world.add("a", 1);
   CHECK(kept_events() == 2);
+}
+
+TEST_CASE("cursor history: a running node thins it") {
+  storage::memory_disk disk(4);
+  node_world world(disk);
+  world.retention.way_back = 10s;
+  const auto handler = std::make_shared<selective_handler>(std::vector{added_kind});
+  world.start({}, {handler});
+  for (int i = 0; i < 1000; ++i) {
+    world.add("a", 1);
+    world.advance(1s);
+  }
+  REQUIRE(handler->versions.size() == 1000);
+  const auto is_history = [](std::string_view name) { return name.starts_with("history/"); };
+  CHECK(world.store.log->sync_cursors(is_history).value().size() < 50);
 }
 
 TEST_CASE("dormant readers: after a crash, a subscription with a new kind gets it from its first unfinished event on") {

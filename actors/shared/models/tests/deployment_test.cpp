@@ -5,7 +5,7 @@
 #include <bitvelocity/memory_view.hpp>
 
 #include "actors/shared/models/contracts/bv_models.hpp"
-#include "runtime/log/served_facts.hpp"
+#include "runtime/read_models/served_facts.hpp"
 
 namespace bv::models {
 namespace {

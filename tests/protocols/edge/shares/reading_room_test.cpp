@@ -1,4 +1,4 @@
-#include "protocols/edge/door/reading_room.hpp"
+#include "protocols/edge/shares/reading_room.hpp"
 
 #include <doctest/doctest.h>
 

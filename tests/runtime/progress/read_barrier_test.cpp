@@ -1,4 +1,4 @@
-// covers: runtime/order/read_barrier.cpp
+// covers: runtime/progress/read_barrier.cpp
 #include "tests/runtime/order/skewed_cluster.hpp"
 #include "tests/seeds.hpp"
 

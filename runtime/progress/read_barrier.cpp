@@ -1,4 +1,4 @@
-#include "runtime/order/read_barrier.hpp"
+#include "runtime/progress/read_barrier.hpp"
 
 #include <algorithm>
 #include <caf/send.hpp>

@@ -74,7 +74,7 @@ class query_handler {
   virtual const schema::query_contract& contract() const = 0;
   /// `parameters` and the answer are Cap'n Proto messages of the contract's two structs.
   virtual result<bytes> answer(bytes_view parameters, const asking& from, std::string_view tenant) const = 0;
-  /// Unless a stale result will do, callers wait for gateway::when_current() and then for this, before answer().
+  /// Unless a stale result will do, consistent_query waits for the node's read models and then for this.
   /// As projection_view::when_caught_up().
   virtual void when_caught_up(const std::function<void(result<void>)>& done) const { done({}); }
 };

@@ -5,6 +5,7 @@
 // the cursor must go. Each node therefore keeps a cursor history: before a cursor first moves in an interval of the
 // hybrid clock, its value is saved under that interval. A restore to time T takes the first value that was saved in
 // T's interval or later. The events after it are handled again, as after a crash.
+// storage/cursors/history_thinner.hpp merges old intervals.
 #pragma once
 
 #include <functional>

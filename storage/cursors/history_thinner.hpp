@@ -21,7 +21,7 @@ namespace bv::storage {
 /// |------------------|---------------------------------------------------------------|----------------------------|
 /// | up to 10 minutes | 1 s, unless `way_back` is shorter                             | 1 s                        |
 /// | up to `way_back` | 1/4096 of `way_back`, or 1 s                                  | 16 s                       |
-/// | more             | that times the square of age/`way_back`, and at most the age  | 9 minutes after a week     |
+/// | more             | that times the square of age/`way_back`, and at most the age  | 17 minutes after a week    |
 ///
 /// A subscription therefore keeps fewer than 26,000 entries per shard, however long the node runs.
 duration history_period(duration age, duration way_back);

@@ -74,7 +74,7 @@ steps = [
 # With this seed, the corrupt batch is one that only the background scan reads.
 LATE_CORRUPTION = """
 name = "late_corruption"
-seeds = "95"
+seeds = "14"
 [world]
 nodes = 3
 replicas = 3

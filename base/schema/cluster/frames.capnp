@@ -185,6 +185,7 @@ struct Gossip {
 }
 
 # Asks a node to stamp no more batches up to a time. See runtime/order/closing_round.hpp.
+# A negative time is the number of a read barrier. See runtime/progress/read_barrier.hpp.
 struct AskClosed {
   timeNs @0 :Int64;
   repeated @1 :Bool $Bv.doc("Respond at once, without waiting for batches in flight.");

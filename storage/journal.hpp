@@ -142,6 +142,8 @@ class journal {
   virtual result<event_offset> read_cursor(std::string_view subscription, shard_id shard) = 0;
   /// Makes all written cursors durable, and returns those whose name is wanted. Reads all names.
   virtual result<std::vector<stored_cursor>> sync_cursors(const std::function<bool(std::string_view)>& wanted) = 0;
+  /// The same for the first `count_max` after `after`, by shard and name. The default reads all cursors.
+  virtual result<std::vector<stored_cursor>> sync_cursor_page(const stored_cursor& after, std::size_t count_max);
 
   /// Writes what is queued, then stops the writer thread. Idempotent.
   virtual void close() = 0;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <atomic>
+#include <bit>
 #include <caf/actor.hpp>
 #include <caf/send.hpp>
 #include <chrono>
@@ -11,34 +12,51 @@
 #include <vector>
 
 #include "runtime/log/event_log.hpp"
+#include "runtime/log/reader_progress.hpp"
 #include "runtime/run_action.hpp"
 
 namespace bv::runtime {
 
-/// Sends an actor one run_action when the log has grown, however often it grows before the actor gets to it: at once
-/// if there may be something for it, else a little later, so that its cursor keeps up with what is not for it at
-/// little cost. After each turn the follower may rest, so that under load a turn brings many events.
+/// Sends an actor one run_action when the log has grown by something that it may want, however often it grows before the
+/// actor gets to it. Other events leave the follower dormant (reader_progress.hpp), except for one turn in thousands of
+/// them, in which it can store its cursors. That bounds what is read again after a restart or a change of leader.
+///
+/// After each turn the follower may rest, so that under load a turn brings many events.
 /// The rest is longer under sustained load, because a turn has a fixed cost.
 ///
 /// A shard is marked before the turn that its growth causes, so a follower may leave unmarked shards for a later turn.
 class log_waker {
  public:
-  /// `action` runs on `follower`; the first time at once, without growth.
+  /// `action` runs on `follower`; the first time at once, without growth. `progress` is told of all growth.
   log_waker(event_log& log, caf::actor follower, std::span<const event_interest> wanted, duration rest,
-            std::function<void()> action)
+            std::function<void()> action, std::shared_ptr<reader_progress> progress = {})
       : state_(std::make_shared<state>()) {
     state_->follower = std::move(follower);
     state_->action = std::move(action);
     state_->wanted = event_kinds::of(wanted);
     state_->rest = rest;
+    state_->progress = progress ? std::move(progress) : std::make_shared<reader_progress>(log.shard_count());
     state_->marks = std::vector<std::atomic<bool>>(log.shard_count());
-    mark_all(*state_);
-    following_ = log.follow([state = state_](storage::shard_id shard, const event_kinds& grown) {
-      if (!grown.may_share(state->wanted)) return wake_later(state);
+    for (auto& mark : state_->marks) mark = true;
+    state_->checkpoint_interval = checkpoint_interval(log.shard_count());
+    state_->checkpoint_shift = state_->checkpoint_interval / log.shard_count();
+    following_ = log.follow([state = state_, &log](storage::shard_id shard, const event_kinds& grown) {
+      const auto end = log.end(shard);
+      if (grown.may_share(state->wanted))
+        state->progress->add_wanted(shard, end);
+      else if (!passes_checkpoint(*state, shard, state->progress->add_unwanted(shard, end), end))
+        return;
       state->marks[shard.value] = true;
       wake(state);
     });
+    state_->progress->begin(log);
     wake(state_);
+  }
+
+  /// A dormant follower gets a turn once in so many events of a shard. A power of two.
+  static std::uint64_t checkpoint_interval(std::uint16_t shard_count) {
+    constexpr std::uint64_t all_shards = 65'536, one_shard_min = 256, one_shard_max = 4096;
+    return std::bit_floor(std::clamp(all_shards / shard_count, one_shard_min, one_shard_max));
   }
 
   ~log_waker() { state_->closed = true; }
@@ -70,8 +88,6 @@ class log_waker {
   log_waker& operator=(const log_waker&) = delete;
 
  private:
-  /// How far a cursor may trail events that its follower does not want.
-  static constexpr std::chrono::milliseconds lag_at_most{100};
   /// The load is sustained after this many consecutive rests with wanted growth.
   static constexpr int busy_rests_min = 8, busy_rest_factor = 5;
   static constexpr duration busy_rest_max = std::chrono::milliseconds{25};
@@ -81,17 +97,22 @@ class log_waker {
     std::function<void()> action;
     event_kinds wanted;
     duration rest;
+    std::shared_ptr<reader_progress> progress;
+    std::uint64_t checkpoint_interval = 0, checkpoint_shift = 0;
     int busy_rests = 0;                    ///< only the follower uses it
     std::vector<std::atomic<bool>> marks;  ///< by shard
     std::atomic<bool> grown{false};        ///< since the last turn began
     std::atomic<bool> mailed{false};       ///< a turn is on its way or being rested from
-    std::atomic<bool> mailed_for_later{false}, mailed_again{false};
+    std::atomic<bool> mailed_again{false};
     std::atomic<bool> closed{false};
   };
   using shared_state = std::shared_ptr<state>;
 
-  static void mark_all(state& of) {
-    for (auto& mark : of.marks) mark = true;
+  /// The checkpoints of each shard are shifted, so that shards which grow equally do not reach theirs together.
+  static bool passes_checkpoint(const state& of, storage::shard_id shard, storage::event_offset from,
+                                storage::event_offset to) {
+    const auto shift = shard.value * of.checkpoint_shift;
+    return from.value + shift < ((to.value + shift) & ~(of.checkpoint_interval - 1));
   }
 
   static void act(const shared_state& of) {
@@ -118,16 +139,6 @@ class log_waker {
     from->busy_rests = from->grown ? std::min(from->busy_rests + 1, busy_rests_min) : 0;
     from->mailed = false;
     if (from->grown && !from->closed) wake(from);
-  }
-
-  static void wake_later(const shared_state& to) {
-    // Every commit calls this for most followers, and a load is much cheaper than an exchange.
-    if (to->mailed_for_later || to->mailed_for_later.exchange(true)) return;
-    caf::delayed_anon_send(to->follower, lag_at_most, run_action{[to] {
-                             to->mailed_for_later = false;
-                             mark_all(*to);
-                             act(to);
-                           }});
   }
 
   shared_state state_;

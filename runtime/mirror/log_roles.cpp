@@ -75,7 +75,7 @@ result<std::vector<storage::restored_shard>> ends_at(const role_log& log, const 
 }
 
 result<void> make_cursors_durable(const role_log& log) {
-  return log.journal.sync_cursors([](std::string_view) { return false; }).map([](const auto&) {});
+  return log.journal.sync_cursor_page({}, 0).map([](const auto&) {});
 }
 
 /// As a restore does, so that no cursor stays ahead of the log that is `kept`, or of the effects in it.

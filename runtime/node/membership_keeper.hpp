@@ -59,6 +59,7 @@ class membership_keeper final : public mailed_actor {
   bool asking_ = false;
   bool compacts_ = false;  ///< the journal has been allowed to
   std::optional<log_waker> waker_;
+  bool read_failed_ = false;
 };
 
 struct membership_tick {};

@@ -55,6 +55,7 @@ class projection_track {
   /// Includes the unwritten rows.
   [[nodiscard]] std::shared_ptr<storage::table> table() const { return rows_; }
   [[nodiscard]] const std::string& table_name() const { return name_; }
+  [[nodiscard]] const log_cursor& cursors() const { return cursors_; }
   /// Offsets of all shards together.
   [[nodiscard]] std::uint64_t through() const { return total_of(cursors_); }
   [[nodiscard]] bool has_reached(const log_cursor& target) const;
@@ -64,7 +65,8 @@ class projection_track {
 
  private:
   /// Events of all shards that may have been passed over since the cursors were last written: a start reads them again.
-  static constexpr std::uint64_t unwritten_events_max = 10'000;
+  /// A dormant read model adds those since its last turn (log_waker.hpp).
+  static constexpr std::uint64_t unwritten_events_max = 5'000;
   static constexpr std::size_t pending_page_events_max = 256;
   static constexpr std::size_t cache_size_bytes_max = std::size_t{8} << 20;
   static constexpr std::size_t unwritten_bytes_max = std::size_t{16} << 20;

@@ -46,6 +46,9 @@ class rocks_journal final : public journal {
   void write_cursor(std::string_view subscription, shard_id shard, event_offset offset) override;
   result<event_offset> read_cursor(std::string_view subscription, shard_id shard) override;
   result<std::vector<stored_cursor>> sync_cursors(const std::function<bool(std::string_view)>& wanted) override;
+  result<std::vector<stored_cursor>> sync_cursor_page(const stored_cursor& after, std::size_t count_max) override {
+    return change([](log_db&) {}).and_then([&] { return db_->cursors({}, {}, after, count_max); });
+  }
   void close() override;
 
   /// Refuses all further writes; what is queued fails with `why`. For failures of the node's other files.

@@ -8,14 +8,15 @@
 #include "base/schema/tombstone.hpp"
 #include "protocols/edge/cluster_json.hpp"
 #include "protocols/edge/door/inspection.hpp"
+#include "protocols/edge/door/query_call.hpp"
 #include "protocols/edge/door/read_gate.hpp"
-#include "protocols/edge/door/reading_room.hpp"
 #include "protocols/edge/live/log_merge.hpp"
 #include "protocols/edge/live/pending_signal.hpp"
 #include "protocols/edge/live/signal_exchange.hpp"
 #include "protocols/edge/members/member_index.hpp"
 #include "protocols/edge/read_models_json.hpp"
 #include "protocols/edge/rights/open_views.hpp"
+#include "protocols/edge/shares/reading_room.hpp"
 #include "runtime/cluster/ephemeral_channel.hpp"
 #include "runtime/mirror/pending_topic.hpp"
 #include "runtime/read_models/control.hpp"
@@ -144,6 +145,7 @@ struct door::parts {
   const event_source source;
   const std::shared_ptr<reading_room> room;
   const std::shared_ptr<bulkhead> streams;
+  const query_call::environment for_queries{entities, source, *guarded.signals, *room, keys, now};
   hub live;
   std::optional<inspection> inspected;
   std::shared_ptr<const void> pending_subscription;
@@ -171,15 +173,6 @@ struct door::parts {
         if (!seen && seen.error().kind != error_kind::internal) return then(failure(seen.error()));
         catch_up(then);
       });
-    };
-  }
-
-  [[nodiscard]] reading_room::preparation as_level_as(
-      runtime::consistency wanted, const std::shared_ptr<const runtime::query_handler>& query) const {
-    if (wanted == runtime::consistency::stale) return as_level_as(wanted);
-    return [&behind = node.entities, query](const handler<void>& then) {
-      behind.when_current(
-          {}, [query, then](const result<void>& current) { current ? query->when_caught_up(then) : then(current); });
     };
   }
 };
@@ -226,33 +219,9 @@ void door::query(const caller& who, const schema::query_contract& which, bytes p
   const auto number = static_cast<std::size_t>(std::ranges::find(queries(), &which) - queries().begin());
   const auto gate = read_gate::of_query(entities(), who, which, parameters);
   if (!gate) return answer(failure(gate.error()));
-  parts_->room->read<bytes>(
-      who,
-      [&gate, catch_up = parts_->as_level_as(wanted, parts_->node.queries.at(number))](const handler<void>& then) {
-        gate->check([catch_up, then](const result<void>& allowed) { allowed ? catch_up(then) : then(allowed); });
-      },
-      [query = parts_->node.queries.at(number), parameters = std::move(parameters), who, keys = parts_->keys,
-       redaction = parts_->source.redaction, now = parts_->now, signals = parts_->guarded.signals, wanted,
-       checked = entities(), is_blocked = parts_->node.is_blocked]() -> result<bytes> {
-        runtime::asking from{{.principal = who.principal(), .source = who.source(), .roles = who.role_names()}, now()};
-        from.accepts_stale = wanted == runtime::consistency::stale;
-        from.grants = [&](std::string_view scope) { return holds(who.scopes(), scope); };
-        from.signals = [&](const entity_key& entity, std::string_view name) {
-          auto active = signals->active(entity, name);
-          std::erase_if(active, [&](const runtime::active_signal& signal) {
-            return is_blocked && is_blocked(entity.tenant(), signal.principal, who.principal());
-          });
-          return active;
-        };
-        from.may_read = [&](const entity_key& entity) { return checked.check_full_read(who, entity); };
-        const auto reader = checked.visibility_of(who);
-        from.reads_source = [&](std::string_view source) { return reader.may_read_source({}, source); };
-        if (keys) from.open = [&](std::string_view sealed) { return keys->open(sealed); };
-        BV_ASSIGN(auto found, query->answer(parameters, from, who.tenant()));
-        BV_TRY(redaction.redact(query->contract().answer(), found, {}, reader));
-        return found;
-      },
-      gate->before(std::move(answer)));
+  const std::shared_ptr<const query_call::environment> around(parts_, &parts_->for_queries);
+  std::make_shared<query_call>(around, who, *parts_->node.queries.at(number), std::move(parameters), wanted)
+      ->start(*gate, std::move(answer));
 }
 
 void door::history(const caller& who, const entity_key& entity, std::uint64_t after_version, std::size_t count_max,

@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <functional>
 #include <optional>
+#include <span>
 #include <vector>
 
 #include "base/bytes.hpp"
@@ -43,6 +44,7 @@ struct entity_update {
   /// without a record, by another node or before a crash.
   bool same_timer = false;
   std::vector<waypoint> waypoints = {};  ///< ascending
+  bool is_first = false;  ///< it has the entity's first record: what is stored under its key is of an expired one
 };
 
 /// Adds a waypoint to an update that has brought its entity from `version_before` past one.
@@ -80,6 +82,12 @@ class derived_store {
   /// True if so much of the shard waits to be written that apply() writes it first. On a thread that may not block,
   /// apply() never does, so the caller must use another thread while this holds.
   [[nodiscard]] virtual bool is_backlogged(shard_id) const { return false; }
+
+  /// Removes what refers to the entities' records up to `through`: their waypoints, and all of an entity that has no
+  /// later record. `through` must not exceed durable_through(). Durable when it returns.
+  virtual result<void> prune(shard_id shard, std::span<const entity_key> entities, log_index through) = 0;
+  /// Replaces the entity's snapshot, unless one of another batch has been taken meanwhile.
+  virtual result<void> replace_snapshot(shard_id shard, const entity_key& entity, const snapshot& smaller) = 0;
 
   /// Nothing if the entity never had a record.
   virtual result<std::optional<entity_row>> find(shard_id shard, const entity_key& entity) = 0;

@@ -1,7 +1,20 @@
+#include "base/mutation.hpp"
+#include "storage/expiry.hpp"
 #include "storage/memory_state.hpp"
 
 namespace bv::storage {
 namespace {
+
+void prune_rows(memory_rows& rows, const bytes& name, log_index through) {
+  auto waypoint = rows.waypoints.lower_bound({name, 0});
+  while (waypoint != rows.waypoints.end() && waypoint->first.first == name && waypoint->second <= through)
+    waypoint = rows.waypoints.erase(waypoint);
+  const auto row = rows.entities.find(name);
+  if (row == rows.entities.end() || row->second.last > through) return;
+  rows.timers.erase({row->second.wake.ns, name});
+  rows.states.erase(name);
+  rows.entities.erase(row);
+}
 
 class memory_derived final : public derived_store {
  public:
@@ -14,6 +27,12 @@ class memory_derived final : public derived_store {
     auto& rows = own(state_->current.shards.at(shard.value));
     for (auto& update : updates) {
       const auto& name = update.entity.text();
+      if (const auto stored = rows.entities.find(name); stored != rows.entities.end()) {
+        if (update.is_first)
+          prune_rows(rows, name, stored->second.last);
+        else if (may_leave_timer(update) && !mutated("moved-timer-kept"))
+          rows.timers.erase({stored->second.wake.ns, name});
+      }
       if (update.wake_before.ns != 0 && !update.same_timer) rows.timers.erase({update.wake_before.ns, name});
       if (update.wake_after.ns != 0 && !update.same_timer) rows.timers.insert({update.wake_after.ns, name});
       for (const auto& [version, index] : update.waypoints) rows.waypoints[{name, version}] = index;
@@ -25,6 +44,27 @@ class memory_derived final : public derived_store {
       if (update.state_at.value > 0) rows.states[name] = update.state_at;
     }
     rows.through = std::max(rows.through, through);
+  }
+
+  result<void> prune(shard_id shard, std::span<const entity_key> entities, log_index through) override {
+    const std::lock_guard lock(state_->mutex);
+    if (!alive()) return store_closed();
+    for (auto* image : {&state_->current, &state_->durable})
+      for (const auto& entity : entities) prune_rows(own(image->shards.at(shard.value)), entity.text(), through);
+    return {};
+  }
+
+  result<void> replace_snapshot(shard_id shard, const entity_key& entity, const snapshot& smaller) override {
+    const std::lock_guard lock(state_->mutex);
+    if (!alive()) return store_closed();
+    for (auto* image : {&state_->current, &state_->durable}) {
+      auto& entities = own(image->shards.at(shard.value)).entities;
+      const auto row = entities.find(entity.text());
+      if (row == entities.end()) continue;
+      auto& taken = row->second.newest_snapshot;
+      if (taken && taken->index == smaller.index && taken->version == smaller.version) taken = smaller;
+    }
+    return {};
   }
 
   result<std::optional<entity_row>> find(shard_id shard, const entity_key& entity) override {

@@ -133,6 +133,27 @@ bool memory_disk::tamper(shard_id shard, log_index index, const std::function<vo
   return true;
 }
 
+std::map<std::string, std::uint64_t> memory_disk::key_space_sizes() const {
+  constexpr std::size_t number_bytes = 8;
+  const std::lock_guard lock(state_->mutex);
+  std::map<std::string, std::uint64_t> sizes;
+  for (const auto& [key, offset] : state_->cursors)
+    sizes["cursors/" + key.first.substr(0, key.first.find('/'))] += key.first.size() + number_bytes;
+  for (const auto& rows : state_->current.shards) {
+    for (const auto& [name, row] : rows->entities) {
+      sizes["derived/entities"] += name.size() + 3 * number_bytes;
+      if (row.newest_snapshot) sizes["derived/snapshots"] += name.size() + row.newest_snapshot->data.size();
+    }
+    for (const auto& [due, name] : rows->timers) sizes["derived/timers"] += name.size() + number_bytes;
+    for (const auto& [name, index] : rows->states) sizes["derived/states"] += name.size() + number_bytes;
+    for (const auto& [key, index] : rows->waypoints) sizes["derived/waypoints"] += key.first.size() + 2 * number_bytes;
+  }
+  for (const auto& [name, table] : state_->current.tables)
+    for (const auto& [key, value] : *table.second)
+      sizes["table/" + name.substr(0, name.find('.'))] += key.size() + value.size();
+  return sizes;
+}
+
 result<store> open_memory_store(memory_disk& disk, const memory_store_options& options) {
   auto state = disk.state_;
   {

@@ -3,7 +3,9 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
+#include <string>
 
 #include "storage/store.hpp"
 
@@ -50,6 +52,9 @@ class memory_disk {
   void copy_from(const memory_disk& other);
   /// Lets `change` damage a durable batch. False if there is no such batch.
   bool tamper(shard_id shard, log_index index, const std::function<void(bytes&)>& change);
+  /// The size of each key space outside the log, by a name such as "derived/timers" or "table/saga_list". It is in
+  /// bytes of keys and values. Cursors are grouped by the first part of their name.
+  [[nodiscard]] std::map<std::string, std::uint64_t> key_space_sizes() const;
 
  private:
   friend result<store> open_memory_store(memory_disk&, const memory_store_options&);

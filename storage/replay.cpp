@@ -25,6 +25,7 @@ result<void> for_each_update(
       update.taken = snapshot{record.version, index, bytes(record.state)};
       update.state_at = index;
     }
+    update.is_first = record.previous.value == 0;
     mark_way(update, record.version - events.size());
     see(record, events, std::move(update));
   }
@@ -54,6 +55,10 @@ result<void> replay_log(journal& log, shard_id shard, log_index after,
 }
 
 void merge_update(entity_update& into, entity_update later) {
+  if (later.is_first) {
+    into = std::move(later);
+    return;
+  }
   // The oldest wake_before is the one that the index on disk still has.
   into.version = later.version;
   into.index = later.index;

@@ -23,6 +23,7 @@ entry entry_of(feature what) {
     case feature::causal_order: return {"causal_order", 6};
     case feature::deletion: return {"deletion", 6};
     case feature::replica_changes: return {"replica_changes", 7};
+    case feature::run_expiry: return {"run_expiry", 7};
   }
   BV_ASSERT(false, "a feature has no level");
   return {};

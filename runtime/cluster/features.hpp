@@ -23,6 +23,7 @@ enum class feature : std::uint8_t {
   causal_order,     ///< batches are stamped with a hybrid logical clock, and nodes close times
   deletion,         ///< an event can delete its entity, whose earlier records are then dropped
   replica_changes,  ///< the membership has the event `replicasChanged`
+  run_expiry,       ///< saga runs before a shard's horizon do not exist (storage/expiry.hpp)
 };
 
 /// The level from which on it is understood. Levels ascend and are never taken back.

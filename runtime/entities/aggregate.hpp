@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -140,6 +141,11 @@ class aggregate_type {
   virtual bool active(const entity_state&) const { return false; }
   /// True while the entity is a process that has not ended or stopped. Unlike active(), this includes its waits.
   virtual bool in_progress(const entity_state&) const { return false; }
+  /// Reads the committed state of another entity of the same tenant and type, by its ID.
+  using state_reader = std::function<result<std::unique_ptr<entity_state>>(std::string_view id)>;
+  /// Whether the entity may be removed without a trace (storage/expiry.hpp). Once true, it must stay true until the
+  /// entity's next record.
+  virtual result<bool> may_expire(const entity_state&, timestamp /*now*/, const state_reader&) const { return false; }
   /// What a view without the state reports; by default `ended`.
   virtual process_phase phase(const entity_state& state) const;
 

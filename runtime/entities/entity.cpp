@@ -9,6 +9,7 @@
 #include "runtime/entities/upcast.hpp"
 #include "runtime/user_code.hpp"
 #include "storage/batch.hpp"
+#include "storage/expiry.hpp"
 
 namespace bv::runtime {
 namespace {
@@ -21,7 +22,8 @@ result<void> restore_snapshot(recovered_entity& into, const storage::snapshot& t
                               .body_hash = entry.body_hash,
                               .at = entry.at,
                               .index = taken.index,
-                              .reply = std::move(entry.reply)},
+                              .reply = std::move(entry.reply),
+                              .from_client = entry.from_client},
                              bounds.remembered_per_entity_max, bounds.remember_for);
   into.version = taken.version;
   into.deleted = snapshot.deleted && !mutated("deletion-missing-from-snapshot");
@@ -43,6 +45,7 @@ result<void> take_state(recovered_entity& into, storage::log_index index, const 
 /// The snapshot may hold a record's effect already. The version tells where there are events, else the command id.
 bool known_already(const recovered_entity& found, const storage::record_view& record) {
   if (record.event_count > 0) return record.version <= found.version;
+  if (record.version < found.version) return true;
   const auto* const same = found.remembered.find(record.command_id);
   return same && same->at >= record.at;
 }
@@ -67,7 +70,8 @@ result<void> replay_record(recovered_entity& into, const entity_key& key, storag
                               .body_hash = record.body_hash,
                               .at = record.at,
                               .index = index,
-                              .reply = bytes(record.reply)},
+                              .reply = bytes(record.reply),
+                              .from_client = !record.principal.empty()},
                              bounds.remembered_per_entity_max, bounds.remember_for);
   }
   return {};
@@ -128,7 +132,8 @@ bytes encode_snapshot(const entity& of) {
   for (const auto& entry : of.remembered.oldest_first())
     if (entry.id != hash128_value{})
       snapshot.commands.push_back({entry.id.high, entry.id.low, entry.body_hash, entry.at,
-                                   of.deleted ? reply_after_deletion(entry.reply, of.version) : entry.reply});
+                                   of.deleted ? reply_after_deletion(entry.reply, of.version) : entry.reply,
+                                   entry.from_client});
   return stored::encode(snapshot);
 }
 
@@ -136,7 +141,7 @@ result<recovered_entity> recover_entity(storage::store& store, storage::shard_id
                                         const aggregate_type& type, const limits& bounds,
                                         const storage::batch_memory* memory) {
   recovered_entity found;
-  BV_ASSIGN(auto row, store.derived->find(shard, key));
+  BV_ASSIGN(auto row, storage::find_unexpired(*store.derived, shard, key));
   if (!row) {
     found.state = type.create();
     return found;

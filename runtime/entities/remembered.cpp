@@ -52,9 +52,7 @@ const remembered_command* remembered_commands::find(hash128_value id) const {
   return found == place_->end() ? nullptr : &entries_[found->second - removed_];
 }
 
-void remembered_commands::remember(remembered_command command, std::size_t count_max, duration age_max) {
-  const auto now = command.at;
-  if (const auto* before = find(command.id)) forget(*before);
+void remembered_commands::append(remembered_command command) {
   replies_size_bytes_ += command.reply.size();
   entries_.push_back(std::move(command));
   if (place_) {
@@ -63,6 +61,12 @@ void remembered_commands::remember(remembered_command command, std::size_t count
     place_ = std::make_unique<decltype(place_)::element_type>();
     for (std::size_t i = forgotten_; i < entries_.size(); ++i) place_->emplace(entries_[i].id, removed_ + i);
   }
+}
+
+void remembered_commands::remember(remembered_command command, std::size_t count_max, duration age_max) {
+  const auto now = command.at;
+  if (const auto* before = find(command.id)) forget(*before);
+  append(std::move(command));
   while (oldest_first().size() > count_max) forget_oldest();
   if (oldest_first().front().at < now - age_max) forget_before(aging_time(oldest_first(), now, age_max) - age_max);
   drop_oldest_payloads();
@@ -96,6 +100,16 @@ void remembered_commands::told(hash128_value id, timestamp now) {
 
 void remembered_commands::forget_before(timestamp moment) {
   while (!oldest_first().empty() && oldest_first().front().at < moment) forget_oldest();
+}
+
+void remembered_commands::forget_client_keys_before(timestamp moment) {
+  const auto has_expired = [moment](const remembered_command& entry) { return entry.from_client && entry.at < moment; };
+  if (std::ranges::none_of(oldest_first(), has_expired)) return;
+  remembered_commands kept;
+  kept.last_told_ = last_told_;
+  for (auto& entry : std::span(entries_).subspan(forgotten_))
+    if (entry.id != hash128_value{} && !has_expired(entry)) kept.append(std::move(entry));
+  *this = std::move(kept);
 }
 
 /// It keeps its place in the order, under an id that nobody has.

@@ -22,6 +22,7 @@ struct remembered_command {
   storage::log_index index;  ///< the reply may leave once this is committed
   bytes reply;               ///< encoded answer, see encode_reply
   timestamp told{};          ///< when a refusal for now last left, in this life of the entity
+  bool from_client = false;  ///< an idempotency key, and not the ID of a saga's or a reaction's command
 };
 
 /// The command ids of one entity with their first answers, bounded by count and age. Part of the entity's
@@ -45,6 +46,8 @@ class remembered_commands {
 
   /// Forgets those of before.
   void forget_before(timestamp moment);
+  /// Forgets the idempotency keys of before. A saga may repeat a call after any time, so its IDs stay.
+  void forget_client_keys_before(timestamp moment);
 
   [[nodiscard]] std::span<const remembered_command> oldest_first() const {
     return std::span(entries_).subspan(forgotten_);
@@ -57,6 +60,7 @@ class remembered_commands {
   /// Below this many a walk is quicker than a hash table, and an idle entity stays small.
   static constexpr std::size_t indexed_from = 16;
 
+  void append(remembered_command command);
   void forget(const remembered_command& one);
   void forget_oldest();
   void drop_oldest_payloads();

@@ -16,6 +16,7 @@
 #include "runtime/refusal.hpp"
 #include "runtime/shard_of.hpp"
 #include "runtime/user_code.hpp"
+#include "storage/expiry.hpp"
 
 namespace bv::runtime {
 namespace {
@@ -145,7 +146,8 @@ result<entity_page> inspector::list(std::string_view tenant, std::string_view ty
 }
 
 result<std::uint64_t> inspector::version_of(const entity_key& who) const {
-  BV_ASSIGN(const auto row, around_.store.derived->find(shard_of(who, around_.log.shard_count()), who));
+  const auto shard = shard_of(who, around_.log.shard_count());
+  BV_ASSIGN(const auto row, storage::find_unexpired(*around_.store.derived, shard, who));
   return row && !is_deleted_entity(around_, who) ? row->version : 0;
 }
 

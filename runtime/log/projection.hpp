@@ -123,6 +123,13 @@ class projection {
   /// An error or an exception stops the read model at this event; the rest of the node continues.
   virtual result<void> apply(const logged_event& event, projection_rows& rows) const = 0;
 
+  /// Removes the rows of an expired saga run, which has no event for that. Rows of a run that began after `until` stay:
+  /// it has reused the ID. Called more than once for a run.
+  virtual result<void> remove_expired_run(const entity_key& /*run*/, timestamp /*until*/,
+                                          projection_rows& /*rows*/) const {
+    return {};
+  }
+
   /// True if retention asks holds() before each round.
   virtual bool holds_events() const { return false; }
   /// Computed from the read model's own table. Threads: any.

@@ -9,6 +9,7 @@
 #include "base/schema/contract.hpp"
 #include "runtime/entities/aggregate.hpp"
 #include "runtime/log/projection.hpp"
+#include "storage/expiry.hpp"
 
 namespace bv::runtime {
 
@@ -39,8 +40,14 @@ result<log_follower> follower_of(const retention_hold& hold, event_log& log) {
 
 result<void> check_retention(std::span<const retention_rule> rules,
                              std::span<const std::shared_ptr<const aggregate_type>> types,
-                             std::span<const std::shared_ptr<const projection>> projections) {
+                             std::span<const std::shared_ptr<const projection>> projections, duration remember_for) {
   for (const auto& rule : rules) {
+    if (rule.type == storage::expiring_type && rule.keep < remember_for)
+      return failure(error_kind::invalid, "retention_impossible",
+                     "finished saga runs must be kept for as long as idempotency keys are remembered (" +
+                         std::to_string(remember_for / std::chrono::seconds{1}) +
+                         "s), or a client's retry could start a run twice",
+                     "[retention] keep");
     if (std::ranges::none_of(types, [&](const auto& one) { return one->contract().name() == rule.type; }))
       return failure(error_kind::invalid, "unknown_type", "there is no aggregate type '" + rule.type + "'",
                      "[retention] keep");

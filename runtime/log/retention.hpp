@@ -35,10 +35,11 @@ struct retention_options {
 
 /// Whether the rules can be kept. A read model is computed anew from the first event when its rules
 /// change, so the types that it follows never expire, unless it tolerates
-/// retention. Errors: `retention_impossible`, `unknown_type`.
+/// retention. Saga runs must be kept for `remember_for`. Errors: `retention_impossible`, `unknown_type`.
 result<void> check_retention(std::span<const retention_rule> rules,
                              std::span<const std::shared_ptr<const aggregate_type>> types,
-                             std::span<const std::shared_ptr<const projection>> projections);
+                             std::span<const std::shared_ptr<const projection>> projections,
+                             duration remember_for = {});
 
 /// Names of the journal's cursors that say how far a shard's log has been dealt
 /// with; they count batches. Up to the first every entity of the type has its state
@@ -60,6 +61,12 @@ result<log_follower> follower_of(const retention_hold& hold, event_log& log);
 /// What all followers of the type have dealt with, as far as this node knows: the next leader continues from there.
 result<storage::event_offset> passed_by_followers(storage::journal& log, storage::shard_id shard,
                                                   std::span<const log_follower> followers, std::string_view type);
+
+/// A saga run that has expired, and a time at or after its start: see projection::remove_expired_run().
+struct expired_run {
+  entity_key key;
+  timestamp until;
+};
 
 /// What one step of a pass over a shard's log has found or done.
 struct retention_step {

@@ -8,6 +8,7 @@
 #include "runtime/log/retention.hpp"
 #include "runtime/order/growth_followers.hpp"
 #include "runtime/shard_of.hpp"
+#include "storage/expiry.hpp"
 
 namespace bv::runtime {
 
@@ -332,7 +333,7 @@ result<std::vector<logged_event>> committed_log::history(const entity_key& entit
                                                          std::size_t count_max) {
   if (is_quarantined()) return failure(integrity_->check().error());
   const auto shard = shard_of(entity, shards_.size());
-  BV_ASSIGN(const auto row, store_.derived->find(shard, entity));
+  BV_ASSIGN(const auto row, storage::find_unexpired(*store_.derived, shard, entity));
   if (!row || row->version <= after_version) return std::vector<logged_event>{};
   const auto through = after_version + std::min<std::uint64_t>(count_max, row->version - after_version);
   BV_ASSIGN(const auto waypoint, store_.derived->waypoint_at(shard, entity, through));

@@ -21,6 +21,7 @@
 #include "runtime/replicas/facts_watch.hpp"
 #include "runtime/replication/log_start.hpp"
 #include "runtime/time/clock_supervisor.hpp"
+#include "storage/expiry.hpp"
 
 namespace bv::runtime {
 namespace {
@@ -252,18 +253,21 @@ result<void> node::parts::spawn_followers() {
                                                           *subscriptions.back(), cursors, host));
   }
   const auto erasable = erasable_types(options.aggregates, options.projections, options.notes);
-  if (!options.retention.rules.empty() || !erasable.empty()) {
-    recoverers.push_back(system.spawn<recovery_actor>(store, log, options.bounds));  // no shard's: it is busy for long
-    std::vector<retention_runner::holder> holders;
-    for (const auto& rules : options.projections)
-      if (rules->holds_events()) holders.push_back({rules, known.by_name.at(rules->name())});
-    std::vector<caf::actor> read_models;
-    for (const auto& [name, runner] : projection_runners) read_models.push_back(runner);
-    followers.push_back(system.spawn<retention_runner>(retention_runner::environment{
-        store, log, time, mailer.shards, recoverers.back(), options.handlers, links ? &links->features() : nullptr,
-        options.notes, options.retention, erasable, ways, std::move(holders), std::move(read_models),
-        [this] { return !options.supervisor || options.supervisor->allows_deletion(); }}));
+  recoverers.push_back(system.spawn<recovery_actor>(store, log, options.bounds));  // no shard's: it is busy for long
+  std::vector<retention_runner::holder> holders;
+  std::vector<caf::actor> read_models, run_read_models;
+  for (const auto& rules : options.projections) {
+    if (rules->holds_events()) holders.push_back({rules, known.by_name.at(rules->name())});
+    if (wanted(rules->interests(), storage::expiring_type))
+      run_read_models.push_back(projection_runners.at(rules->name()));
   }
+  for (const auto& [name, runner] : projection_runners) read_models.push_back(runner);
+  const auto run_type = types.find(storage::expiring_type);
+  followers.push_back(system.spawn<retention_runner>(retention_runner::environment{
+      store, log, time, mailer.shards, recoverers.back(), options.handlers, links ? &links->features() : nullptr,
+      options.notes, options.retention, erasable, ways, std::move(holders), std::move(read_models), options.bounds,
+      run_type == types.end() ? nullptr : run_type->second.get(), std::move(run_read_models),
+      [this] { return !options.supervisor || options.supervisor->allows_deletion(); }}));
   follow_runners runners;
   for (const auto& [name, runner] : projection_runners)
     if (!known.by_name.at(name)->status().remote) runners.all.push_back(runner);

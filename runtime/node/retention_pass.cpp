@@ -3,7 +3,10 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/mutation.hpp"
 #include "runtime/order/stored_stamps.hpp"
+#include "runtime/stored_data/key_expiry.hpp"
+#include "runtime/stored_data/log_pages.hpp"
 #include "storage/batch.hpp"
 #include "storage/log_rules.hpp"
 
@@ -11,12 +14,6 @@ namespace bv::runtime {
 namespace {
 
 using storage::log_index;
-
-bool is_of(const storage::record_view& record, std::string_view type) {
-  const auto first = record.entity.find('/');
-  return !record.dropped && record.entity.substr(first + 1).starts_with(type) &&
-         record.entity.substr(first + 1 + type.size()).starts_with('/');
-}
 
 std::string cursor_name_of(const retention_rule& rule) {
   return rule.name.empty() ? rule.type : rule.type + "/" + rule.name;
@@ -73,7 +70,7 @@ result<void> retention_pass::each_record(bytes_view batch, const record_visitor&
   while (true) {
     BV_ASSIGN(const bool more, reader.next(record, events));
     if (!more) return {};
-    if (!is_of(record, around_.rule.type)) continue;
+    if (record.dropped || type_of_record(record) != around_.rule.type) continue;
     const auto covered = storage::leading_events(events, around_.rule.ordinals);
     if (covered == 0 && !events.empty()) continue;
     BV_ASSIGN(const bool on, visit(record, std::span(events).first(covered)));
@@ -141,7 +138,7 @@ result<log_index> retention_pass::state_of(const storage::record_view& record) {
   return states_[bytes(record.entity)] = state;
 }
 
-/// A state that has later records is replaced too: once the cursor has passed a record, it is never dropped.
+/// A state that has later records is replaced too, so the cursor passes only states without any.
 result<retention_pass::standing> retention_pass::standing_of(const storage::record_view& record, log_index index) {
   BV_ASSIGN(const auto state, state_of(record));
   if (state > index) return standing::replaced;
@@ -172,7 +169,11 @@ result<retention_pass::found> retention_pass::look_for_states() {
   for (const auto& one : page) {
     BV_TRY(each_record(one.data, [&](const auto& record, auto) -> result<bool> {
       BV_ASSIGN(const auto stands, standing_of(record, one.index));
-      if (stands != standing::needs_state) return true;
+      if (stands == standing::replaced) return true;
+      if (stands == standing::is_current_state) {
+        BV_ASSIGN(const bool has_keys, has_expired_keys(record.state, now_ - around_.remember_for));
+        if (!has_keys) return true;
+      }
       BV_ASSIGN(auto entity, entity_key::parse(record.entity));
       BV_ASSIGN(const auto state, state_of(record));
       BV_ASSIGN(const auto since, state.value == 0 ? timestamp{} : written_at(state));
@@ -198,6 +199,43 @@ result<bool> retention_pass::settled(log_index state) {
   return false;
 }
 
+/// Whether the entity's record before this one is a state that was current when the cursor passed it.
+result<bool> retention_pass::follows_passed_state(const storage::record_view& record, log_index cursor) const {
+  if (record.previous.value == 0 || record.previous > cursor || mutated("passed-state-kept")) return false;
+  BV_ASSIGN(const auto page,
+            read_page(*around_.store.log, around_.shard, log_index{record.previous.value - 1}, record.previous, 1));
+  bool found = false;
+  for (const auto& batch : page)
+    BV_TRY(visit_batch_records(batch.data, [&](const auto& earlier, const auto&) -> result<void> {
+      found = found || (earlier.entity == record.entity && !earlier.state.empty());
+      return {};
+    }));
+  return found;
+}
+
+result<bool> retention_pass::prepare_drop(const storage::log_entry& batch, log_index cursor, drop_work& work) {
+  replacements states;
+  bool ready = true;
+  BV_TRY(each_record(batch.data, [&](const auto& record, auto events) -> result<bool> {
+    if (!states.contains(record.entity)) {
+      BV_ASSIGN(const auto stands, standing_of(record, batch.index));
+      BV_ASSIGN(const bool frees_state, stands == standing::needs_state ? false : follows_passed_state(record, cursor));
+      if (stands == standing::is_current_state && !frees_state) return true;
+      BV_ASSIGN(const auto state, state_of(record));
+      BV_ASSIGN(ready, stands == standing::needs_state ? false : settled(state));
+      if (!ready) return false;
+      if (frees_state) work.batches[record.previous].emplace(record.entity, state);
+      if (stands == standing::is_current_state) return true;
+      states.emplace(record.entity, state);
+    }
+    const bool has_waypoint = record.version % storage::waypoint_events < record.event_count;
+    if (has_waypoint && events.size() == record.event_count) work.with_waypoints.insert(*states.find(record.entity));
+    return true;
+  }));
+  if (ready) work.batches[batch.index] = std::move(states);
+  return ready;
+}
+
 result<retention_pass::found> retention_pass::drop() {
   auto& store = around_.store;
   const auto cursor = dropped_cursor(cursor_name_);
@@ -205,44 +243,55 @@ result<retention_pass::found> retention_pass::drop() {
   BV_ASSIGN(const auto passed, passed_by_followers(*store.log, around_.shard, around_.followers, around_.rule.type));
   BV_ASSIGN(auto page, next_page(log_index{dropped.value}));
   must_flush_ = false;
-  found done;
-  std::vector<storage::log_entry> fresh;
-  for (const auto& one : page) {
-    BV_ASSIGN(const auto head, storage::batch_reader::open(one.data));
+  drop_work work;
+  std::size_t count = 0;
+  // Whole batches only: what can't go yet is looked at again.
+  for (; count < page.size(); ++count) {
+    BV_ASSIGN(const auto head, storage::batch_reader::open(page[count].data));
     if (head.event_count() > 0 && head.next_offset().value - 1 > passed.value) break;
-    // Whole batches only: what can't go yet is looked at again.
-    std::map<bytes, log_index, std::less<>> states;
-    bool ready = true;
-    BV_TRY(each_record(one.data, [&](const auto& record, auto) -> result<bool> {
-      if (states.contains(record.entity)) return true;
-      BV_ASSIGN(const auto stands, standing_of(record, one.index));
-      if (stands == standing::is_current_state) return true;
-      BV_ASSIGN(const auto state, state_of(record));
-      BV_ASSIGN(ready, stands == standing::replaced ? settled(state) : false);
-      if (ready) states.emplace(record.entity, state);
-      return ready;
-    }));
+    BV_ASSIGN(const bool ready, prepare_drop(page[count], log_index{dropped.value}, work));
     if (!ready) break;
-    const auto state_for = [&](const storage::record_view& record) {
-      const auto state = states.find(record.entity);
-      return state == states.end() ? log_index{} : state->second;
-    };
-    BV_ASSIGN(auto less, storage::drop_records(one.data, state_for, around_.rule.ordinals));
-    done.freed_bytes += one.data.size() - std::min(one.data.size(), less.size());
-    fresh.push_back({one.index, std::move(less)});
   }
-  if (fresh.empty()) {
+  if (count == 0) {
     // A busy node does that by itself.
     if (must_flush_) BV_TRY(store.derived->flush());
-    done.more = must_flush_;
-    return done;
+    return found{.more = must_flush_};
   }
-  const auto last = done.through = fresh.back().index;
+  found done{.more = true, .through = page[count - 1].index};
+  std::vector<storage::log_entry> fresh;
+  auto next = page.begin();
+  for (const auto& [index, states] : work.batches) {
+    const bool is_earlier = index.value <= dropped.value;
+    std::vector<storage::log_entry> earlier;
+    if (is_earlier) {
+      BV_ASSIGN(earlier, store.log->read(around_.shard, index, 1));
+      if (earlier.empty()) return storage::missing_batch(around_.shard, index);
+    }
+    const auto& whole = is_earlier ? earlier.front().data : (next++)->data;
+    const auto state_for = [&known = states](const storage::record_view& record) {
+      const auto state = known.find(record.entity);
+      return state == known.end() ? log_index{} : state->second;
+    };
+    BV_ASSIGN(auto less, storage::drop_records(whole, state_for, around_.rule.ordinals));
+    done.freed_bytes += whole.size() - std::min(whole.size(), less.size());
+    fresh.push_back({index, std::move(less)});
+  }
+  if (!mutated("dropped-records-keep-waypoints")) BV_TRY(prune_waypoints(work.with_waypoints, done.through));
   // All of them, also those that stay as they are: a file goes when nothing in it is the newest any more.
   if (done.freed_bytes > 0) BV_TRY(store.log->replace(around_.shard, std::move(fresh)));
-  store.log->write_cursor(cursor, around_.shard, storage::event_offset{last.value});
-  done.more = true;
+  store.log->write_cursor(cursor, around_.shard, storage::event_offset{done.through.value});
   return done;
+}
+
+/// Never as far as an entity's state, which may be its last record.
+result<void> retention_pass::prune_waypoints(const replacements& states, log_index through) const {
+  std::map<log_index, std::vector<entity_key>> by_limit;
+  for (const auto& [text, state] : states) {
+    BV_ASSIGN(auto entity, entity_key::parse(text));
+    by_limit[std::min(through, log_index{state.value - 1})].push_back(std::move(entity));
+  }
+  for (const auto& [limit, entities] : by_limit) BV_TRY(around_.store.derived->prune(around_.shard, entities, limit));
+  return {};
 }
 
 }  // namespace bv::runtime

@@ -45,6 +45,7 @@ class retention_pass {
     const retention_rule& rule;
     retention_meter& meter;
     std::span<const log_follower> followers;  ///< of all types
+    duration remember_for = std::chrono::hours{24};
   };
   using found = retention_step;
 
@@ -69,6 +70,12 @@ class retention_pass {
 
   using record_visitor = std::function<result<bool>(const storage::record_view&, std::span<const storage::event_view>)>;
   enum class standing : std::uint8_t { replaced, is_current_state, needs_state };
+  /// By entity, the batch of the state that replaces its records.
+  using replacements = std::map<bytes, storage::log_index, std::less<>>;
+  struct drop_work {
+    std::map<storage::log_index, replacements> batches;  ///< of the page, and earlier ones with a replaced state
+    replacements with_waypoints;
+  };
 
   /// Calls `visit` for each record that the rule covers, until it returns false.
   result<void> each_record(bytes_view batch, const record_visitor& visit) const;
@@ -77,6 +84,10 @@ class retention_pass {
   result<standing> standing_of(const storage::record_view& record, storage::log_index index);
   result<timestamp> written_at(storage::log_index index);
   result<bool> settled(storage::log_index state);
+  result<bool> follows_passed_state(const storage::record_view& record, storage::log_index cursor) const;
+  /// Adds what has to go with the batch's records to `work`. False if the batch has to wait.
+  result<bool> prepare_drop(const storage::log_entry& batch, storage::log_index cursor, drop_work& work);
+  result<void> prune_waypoints(const replacements& states, storage::log_index through) const;
 
   const environment around_;
   const std::string cursor_name_;

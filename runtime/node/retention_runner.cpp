@@ -7,6 +7,8 @@
 #include "runtime/log/gathering.hpp"
 #include "runtime/read_models/projection_runner.hpp"
 #include "runtime/replicas/shard_actor.hpp"
+#include "runtime/shards/shard.hpp"
+#include "storage/expiry.hpp"
 
 namespace bv::runtime {
 
@@ -19,12 +21,23 @@ retention_runner::retention_runner(caf::actor_config& config, environment around
     if (rule.size_bytes_max > 0 && rule.way_back)
       options.rest = std::min(options.rest, std::max(*rule.way_back / 2, between_looks));
   }
+  options.rest = std::min(options.rest, std::max(around_.bounds.remember_for / 2, between_looks));
+  const auto add_places = [this](task does, std::string_view name) {
+    for (std::uint16_t shard = 0; shard < shard_count_; ++shard)
+      places_.push_back({storage::shard_id{shard}, {std::string(name)}, true, {}, does});
+  };
+  add_places(task::keys, "idempotency keys");
+  if (const auto rule = std::ranges::find(options.rules, storage::expiring_type, &retention_rule::type);
+      rule != options.rules.end()) {
+    run_rule_ = *rule;
+    options.rules.erase(rule);
+    for (const auto does : {task::run_horizon, task::run_rows, task::run_records}) add_places(does, run_rule_->type);
+  }
   for (std::uint16_t shard = 0; shard < around_.shards.size(); ++shard)
     for (const auto& rule : options.rules) places_.push_back({storage::shard_id{shard}, rule, !rule.built_in});
   if (around_.erasable.empty()) return;
   options.rest = std::min(options.rest, std::max(options.way_back / 2, between_looks));
-  for (std::uint16_t shard = 0; shard < around_.shards.size(); ++shard)
-    places_.push_back({storage::shard_id{shard}, {std::string(storage::erased_records)}, true, {}, true});
+  add_places(task::erasure, storage::erased_records);
 }
 
 caf::behavior retention_runner::make_behavior() {
@@ -50,6 +63,10 @@ void retention_runner::begin_round() {
   if (around_.features && !around_.features->speaks(feature::retention)) return rest();
   if (around_.log.is_quarantined() || !around_.clock_allows_deletion()) return rest();
   if (!holders_current_ && !around_.holders.empty()) return await_holders();
+  check_steadiness();
+}
+
+void retention_runner::begin_holds() {
   // Built-in rules exist on every node. Where their types are not in use, a round is this one step.
   in_background([this] {
     if (const auto read = read_holds(); !read) {
@@ -57,8 +74,14 @@ void retention_runner::begin_round() {
         around_.notes({note_level::warning, "retention is stalled: " + describe(read.error())});
       return caf::anon_send(caf::actor_cast<caf::actor>(this), run_action{[this] { rest(); }});
     }
-    for (auto& one : places_)
-      if (!one.has_entities) one.has_entities = !skip_unused_type(around_.store, one.shard, one.rule).value_or(false);
+    if (const auto read = read_run_limit(); !read)
+      around_.notes({note_level::warning, "the expiry of saga runs is stalled: " + describe(read.error())});
+    for (auto& one : places_) {
+      if (one.does == task::keys)
+        one.has_entities = keys_are_due_;
+      else if (!one.has_entities)
+        one.has_entities = !skip_unused_type(around_.store, one.shard, one.rule).value_or(false);
+    }
     caf::anon_send(caf::actor_cast<caf::actor>(this), run_action{[this] { begin_places(); }});
   });
 }
@@ -109,13 +132,15 @@ void retention_runner::begin_place() {
   if (at_ == places_.size()) return end_round();
   auto& current = places_[at_];
   erasure_.reset();
-  if (current.erases) {
+  if (current.does != task::rule && current.does != task::erasure) return begin_expiry();
+  if (current.does == task::erasure) {
     if (around_.features && !around_.features->speaks(feature::deletion)) return end_round();
     erasure_.emplace(erasure_pass::environment{around_.store, current.shard, around_.erasable, followers_},
                      around_.time.now(), around_.wanted.way_back);
     return go_on();
   }
-  pass_.emplace(retention_pass::environment{around_.store, current.shard, current.rule, current.meter, followers_},
+  pass_.emplace(retention_pass::environment{around_.store, current.shard, current.rule, current.meter, followers_,
+                                            around_.bounds.remember_for},
                 around_.time.now(), around_.wanted);
   if (current.rule.size_bytes_max > 0) return measure();
   // The type's other rules follow: over its limit, no state stays the newest for as long as they would wait.
@@ -165,22 +190,31 @@ void retention_runner::measure() {
 void retention_runner::on_states(const retention_step& seen) {
   if (!seen.more) return drop();
   if (seen.without_state.empty()) return later(between_pages, [this] { go_on(); });
-  auto all = std::make_shared<gathering>(
-      seen.without_state.size(), [this, self = caf::actor_cast<caf::actor>(this)](result<void> written) {
-        caf::anon_send(self, run_action{[this, written] {
-                         // Another node may lead by now, or the rule's command asks to be sent again later.
-                         const bool temporary = !written && (written.error().code == "not_leader" ||
-                                                             written.error().code == "leadership_lost" ||
-                                                             written.error().kind == error_kind::overloaded);
-                         if (!written) return temporary ? next() : stumble(written.error());
-                         later(between_looks, [this] { go_on(); });
-                       }});
-      });
-  const auto& current = places_[at_];
+  const auto all = gather_writes(seen.without_state.size(), between_looks, [this] { go_on(); });
+  const auto done = [all](result<void> one) { all->done(std::move(one)); };
   for (const auto& who : seen.without_state)
-    caf::anon_send(
-        around_.shards[current.shard.value],
-        record_state{who, [all](result<void> one) { all->done(std::move(one)); }, current.rule.before_state});
+    send_to_shard(
+        [who, done, first = places_[at_].rule.before_state](shard& target) { target.record_state(who, done, first); });
+}
+
+void retention_runner::send_to_shard(std::function<void(shard&)> task_of_shard) {
+  caf::anon_send(around_.shards[places_[at_].shard.value], shard_task{std::move(task_of_shard)});
+}
+
+std::shared_ptr<gathering> retention_runner::gather_writes(std::size_t count, duration delay,
+                                                           std::function<void()> then) {
+  const auto on_written = [this, delay, then = std::move(then)](const result<void>& written) {
+    if (written) return later(delay, then);
+    // Another node may lead by now, or the rule's command asks to be sent again later.
+    const auto& why = written.error();
+    const bool temporary =
+        why.code == "not_leader" || why.code == "leadership_lost" || why.kind == error_kind::overloaded;
+    temporary ? next() : stumble(why);
+  };
+  return std::make_shared<gathering>(
+      count, [on_written, self = caf::actor_cast<caf::actor>(this)](const result<void>& written) {
+        caf::anon_send(self, run_action{[on_written, written] { on_written(written); }});
+      });
 }
 
 void retention_runner::drop() {

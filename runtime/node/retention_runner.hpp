@@ -1,5 +1,6 @@
 #pragma once
 
+#include <atomic>
 #include <caf/actor.hpp>
 #include <functional>
 #include <memory>
@@ -15,8 +16,12 @@
 #include "runtime/node/retention_pass.hpp"
 #include "runtime/note.hpp"
 #include "runtime/stored_data/erasure_pass.hpp"
+#include "runtime/stored_data/expiry_pass.hpp"
 
 namespace bv::runtime {
+
+class gathering;
+class shard;
 
 /// Ends the logs of a node as its rules say: goes through shards
 /// and rules one after the other, a page at a time, then rests.
@@ -24,6 +29,7 @@ namespace bv::runtime {
 ///     next place → size → (if led here) states → drop → … → space given back → rest
 ///
 /// Deleted entities are one more place in each shard. A round that has erased some ends by rewriting the store's files.
+/// Idempotency keys and finished saga runs have places of their own (retention_runner_expiry.cpp).
 ///
 /// What touches the disk runs on `background`, an actor that takes
 /// background_work. Runs on CAF's scheduler; takes run_action.
@@ -48,6 +54,9 @@ class retention_runner final : public mailed_actor {
     gateway& entities;
     std::vector<holder> holders;
     std::vector<caf::actor> read_models;  ///< their runners
+    const limits& bounds;
+    const aggregate_type* run_type;           ///< that of saga runs; null if the node has none
+    std::vector<caf::actor> run_read_models;  ///< the runners of those that follow it
     std::function<bool()> clock_allows_deletion = [] { return true; };
   };
 
@@ -57,6 +66,7 @@ class retention_runner final : public mailed_actor {
   void on_exit() override {
     around_.shards.clear();
     around_.read_models.clear();
+    around_.run_read_models.clear();
   }
 
  private:
@@ -68,17 +78,23 @@ class retention_runner final : public mailed_actor {
   /// So much may lie about before files are gone through for it.
   static constexpr std::uint64_t unclaimed_bytes_max = std::uint64_t{64} << 20;
 
-  /// A rule in one shard, or its deleted entities.
+  /// A shorter pause between two rounds never counts as an outage.
+  static constexpr duration outage_min = std::chrono::minutes{10};
+
+  enum class task : std::uint8_t { rule, erasure, keys, run_horizon, run_rows, run_records };
+  /// A task in one shard.
   struct place {
     storage::shard_id shard;
     retention_rule rule;
     bool has_entities = false;  ///< once true, it is not checked again
     retention_meter meter = {};
-    bool erases = false;
+    task does = task::rule;
+    std::deque<horizon_record> horizons = {};
   };
 
   void rest();
   void begin_round();
+  void begin_holds();
   void await_holders();
   /// In the background.
   result<void> read_holds();
@@ -102,6 +118,20 @@ class retention_runner final : public mailed_actor {
   /// Runs `action` here, after `delay`.
   void later(duration delay, std::function<void()> action);
   void stumble(const error& why);
+  void send_to_shard(std::function<void(shard&)> task_of_shard);
+  /// Runs `then` here, `delay` after that many writes have succeeded. After a failure, the next place begins.
+  std::shared_ptr<gathering> gather_writes(std::size_t count, duration delay, std::function<void()> then);
+
+  void check_steadiness();
+  /// In the background.
+  result<void> read_run_limit();
+  void begin_expiry();
+  void expire_keys(timestamp moment);
+  void look_at_runs();
+  void list_runs();
+  void drop_runs();
+  /// Has the read models remove the pass's runs. Runs `then` here, unless that failed.
+  void remove_run_rows(std::function<void()> then);
 
   environment around_;
   std::vector<log_follower> followers_;  ///< the handlers, then this round's holds
@@ -115,6 +145,15 @@ class retention_runner final : public mailed_actor {
   std::vector<erasure_pass> unscrubbed_;  ///< of this round
   timestamp next_erasure_;                ///< rewriting the files is expensive, so deletions are collected until then
   std::uint64_t dropped_bytes_ = 0, unclaimed_bytes_ = 0;
+
+  std::optional<retention_rule> run_rule_;
+  std::optional<expiry_pass> expiry_;      ///< of the current place
+  std::optional<timestamp> steady_since_;  ///< every check since then has found the node current
+  timestamp checked_at_, next_key_expiry_;
+  bool is_steady_ = false, keys_are_due_ = false;     ///< in this round
+  std::optional<timestamp> runs_expire_until_;        ///< in this round; nothing: no horizon moves
+  std::vector<storage::event_offset> searched_;       ///< by handler and shard: no event up to there is pending
+  std::atomic<bool> has_unflushed_removals_ = false;  ///< of read models' rows
 };
 
 }  // namespace bv::runtime

@@ -59,6 +59,7 @@ caf::behavior projection_runner::make_behavior() {
         if (!failed_.empty()) tell_level();
       },
       [this](flush_projection& mail) { mail.done(flush()); },
+      [this](forget_runs& mail) { mail.done(forget(mail.runs)); },
   };
 }
 
@@ -80,6 +81,17 @@ void projection_runner::on_exit() {
 result<void> projection_runner::flush() {
   if (serving_) BV_TRY(serving_->flush());
   return building_ ? building_->flush() : result<void>();
+}
+
+result<bool> projection_runner::forget(std::span<const expired_run> runs) {
+  bool changed = false;
+  for (auto* const track : {serving_.get(), building_.get()}) {
+    if (!track) continue;
+    BV_ASSIGN(const bool had_rows, track->forget(runs));
+    changed = changed || had_rows;
+  }
+  BV_TRY(flush());
+  return changed;
 }
 
 /// A full disk must not stop the read model: its rows stay in the buffer, and the write is tried again.

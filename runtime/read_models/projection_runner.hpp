@@ -27,8 +27,8 @@ inline constexpr const char* misordered_note = " was not computed in causal orde
 /// old one is kept up to date too, unless the rules that filled it are gone with their revision.
 ///
 /// Tables are called `NAME.GENERATION`; the table `projections` says which generation is served, and by which revision
-/// it was made. Runs on CAF's scheduler; takes run_action, rebuild_projection, flush_projection and
-/// tell_when_level.
+/// it was made. Runs on CAF's scheduler; takes run_action, rebuild_projection, flush_projection,
+/// forget_runs and tell_when_level.
 ///
 /// A remote read model takes no part in the node's rounds (facts_rounds.hpp). Its queries wait here instead.
 class projection_runner final : public yielding_actor {
@@ -73,6 +73,7 @@ class projection_runner final : public yielding_actor {
   result<void> switch_over();
   result<void> save_catalogue();
   result<void> flush();
+  result<bool> forget(std::span<const expired_run> runs);
   void flush_later(duration delay);
   void report_flush(const result<void>& flushed);
   void step();
@@ -128,6 +129,11 @@ struct flush_projection {
 };
 /// Sends flush_projection to all runners. Calls `done` on any thread, unless a runner has ended.
 void flush_projections(const std::vector<caf::actor>& runners, std::function<void(result<void>)> done);
+/// Removes and writes the rows of expired runs. Calls back on the runner's thread, with whether there were any.
+struct forget_runs {
+  std::vector<expired_run> runs;
+  std::function<void(result<bool>)> done;
+};
 /// Calls back once the served table has all that was committed here when this came, or the projection has stopped.
 struct tell_when_level {
   std::function<void()> level;
@@ -137,4 +143,5 @@ struct tell_when_level {
 
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bv::runtime::rebuild_projection)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bv::runtime::flush_projection)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bv::runtime::forget_runs)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bv::runtime::tell_when_level)

@@ -172,6 +172,15 @@ void projection_track::commit(page_rows& rows) {
   if (!rows.empty()) rows.commit();
 }
 
+result<bool> projection_track::forget(std::span<const expired_run> runs) {
+  page_rows rows(*rows_);
+  for (const auto& run : runs) BV_TRY(around_.rules.remove_expired_run(run.key, run.until, rows));
+  if (!remote_page_) merge_.seek(cursors_);  // the pages that it has read ahead may hold events of these runs
+  if (rows.empty()) return false;
+  commit(rows);
+  return true;
+}
+
 result<void> projection_track::flush() {
   if (has_unwritten_rows()) {
     page_rows rows(*rows_);

@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 
+#include "runtime/log/retention.hpp"
 #include "runtime/read_models/page_rows.hpp"
 #include "runtime/read_models/stamp_merge.hpp"
 #include "storage/table.hpp"
@@ -48,6 +49,8 @@ class projection_track {
   /// Returns whether it should be called again at once.
   bool apply_pending(const pending_events& pending);
   [[nodiscard]] storage::event_offset pending_applied() const { return pending_applied_; }
+  /// Calls projection::remove_expired_run() for each run. Returns whether a row has changed.
+  result<bool> forget(std::span<const expired_run> runs);
   /// Writes the rows and cursors of all applied pages atomically.
   result<void> flush();
   [[nodiscard]] bool has_unwritten_rows() const { return rows_->row_count() > 0; }

@@ -72,7 +72,7 @@ caf::behavior shard_actor::lone_behavior() {
       [this](const journal_failed& mail) { shard_->on_failed(mail.why); },
       [](const log_corrupted&) {},
       [this](recovery_done& mail) { on_recovered(mail); },
-      [this](record_state& mail) { shard_->record_state(mail.who, std::move(mail.done), std::move(mail.first)); },
+      [this](const shard_task& mail) { mail.run(*shard_); },
       [this](stop_shard& mail) { shard_->stop(std::move(mail.stopped)); },
       [this](const fence_shard& mail) { shard_->fence(mail.why); },
   };
@@ -96,7 +96,7 @@ caf::behavior shard_actor::member_behavior() {
       [&replica](const journal_failed& mail) { replica.on_journal_failed(mail.why); },
       [&replica](const log_corrupted& mail) { replica.on_corruption(mail.index, mail.why); },
       [this](recovery_done& mail) { on_recovered(mail); },
-      [this](record_state& mail) { shard_->record_state(mail.who, std::move(mail.done), std::move(mail.first)); },
+      [this](const shard_task& mail) { mail.run(*shard_); },
       [this](stop_shard& mail) { member_->stop(std::move(mail.stopped)); },
       [this](level_shard& mail) { member_->level(mail.at_most_ms, std::move(mail.done)); },
       [this](const facts_level& mail) { member_->on_facts_level(mail.told); },

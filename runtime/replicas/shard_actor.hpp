@@ -47,11 +47,9 @@ struct recovery_done {
   std::shared_ptr<result<recovered_entity>> found;
   timestamp asked;
 };
-/// See shard::record_state().
-struct record_state {
-  entity_key who;
-  std::function<void(result<void>)> done;
-  bytes first = {};
+/// What retention asks of a shard. It runs on the shard's actor.
+struct shard_task {
+  std::function<void(shard&)> run;
 };
 struct members_changed {
   membership::view_ptr now;
@@ -75,7 +73,7 @@ struct stop_shard {
 
 /// Runs one shard, on CAF's scheduler or on the thread of a sender.
 /// Takes: start_shard, admitted_command, admitted_view, companion_response, seal_batch, batch_durable,
-/// journal_failed, log_corrupted, record_state, recovery_done, run_action, fence_shard, stop_shard; in a cluster also
+/// journal_failed, log_corrupted, shard_task, recovery_done, run_action, fence_shard, stop_shard; in a cluster also
 /// facts_level, group_tick, level_shard, peer_frame, peer_link, peer_silent, members_changed. Answers go through the
 /// handlers in the mail, never as CAF responses. Lives until the node is destroyed, so that no handler is lost in a
 /// dead mailbox.
@@ -175,7 +173,7 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bv::runtime::seal_batch)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bv::runtime::batch_durable)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bv::runtime::journal_failed)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bv::runtime::log_corrupted)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bv::runtime::record_state)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bv::runtime::shard_task)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bv::runtime::recover_request)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bv::runtime::recovery_done)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bv::runtime::level_shard)

@@ -54,8 +54,10 @@ storage::log_index commit_pipeline::add(entity& who, storage::record_view record
     who.touched_in = index;
     ++who.batches_since_snapshot;
     who.touch_slot = waiting.touched.size();
-    waiting.touched.push_back(
-        {.who = &who, .version_before = record.version - events.size(), .wake_before = record.wake_before});
+    waiting.touched.push_back({.who = &who,
+                               .version_before = record.version - events.size(),
+                               .wake_before = record.wake_before,
+                               .is_first = who.last.value == 0});
   }
   auto& touched = waiting.touched[who.touch_slot];
   touched.version = record.version;

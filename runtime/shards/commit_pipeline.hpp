@@ -38,6 +38,7 @@ struct touched_entity {
   std::optional<storage::snapshot> taken;
   bool states = false;          ///< one of the records holds its whole state
   bool companion_told = false;  ///< when the batch was appended
+  bool is_first = false;        ///< the entity has no record in an earlier batch
 };
 
 /// A batch on its way to the disk, with all that waits for it.

@@ -197,6 +197,8 @@ void shard::host_entity(const entity_key& who, result<recovered_entity> found) {
 }
 
 void shard::make_live(entity_key who, const aggregate_type& type, recovered_entity found, std::span<stashed> waiting) {
+  if (has_expired(who, found.last)) found = {.state = type.create()};
+  found.remembered.forget_client_keys_before(keys_expired_before_);
   auto made = std::make_unique<entity>();
   made->type = &type;
   made->type_tag = event_kinds::tag_of(who.type());

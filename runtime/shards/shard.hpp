@@ -152,6 +152,12 @@ class shard {
   /// before may be dropped. `done` hears that it is on its way, or why not.
   /// `first`, if not empty, is a command that is executed directly before; its rejection is the outcome.
   void record_state(const entity_key& who, std::function<void(result<void>)> done, bytes first = {});
+  /// Writes a record that changes nothing, so that the entity lies after the next horizon (storage/expiry.hpp).
+  void keep_alive(const entity_key& who, std::function<void(result<void>)> done);
+  /// Writes the horizon. Every saga run without a record after `index` must be one that may expire.
+  result<void> expire_through(storage::log_index index);
+  /// Removes older idempotency keys from the entities that are in memory, and from those that are loaded later.
+  void expire_keys_before(timestamp moment);
   /// Hands what is open to the log now.
   void seal() { append_open_batch(); }
   /// Nothing is under way that only this node can end.
@@ -234,6 +240,9 @@ class shard {
   [[nodiscard]] storage::record_view bare_record(const entity& who) const;
   result<void> execute_own(entity& who, bytes command);
   void write_state(entity& who);
+  [[nodiscard]] result<void> check_writable() const;
+  result<void> load_horizon();
+  [[nodiscard]] bool has_expired(const entity_key& who, storage::log_index last) const;
   static timestamp wake_to_register(entity& who, timestamp now);
   void take_snapshot(entity& who, timestamp now);
 
@@ -344,6 +353,8 @@ class shard {
   note_limiter limited_notes_{around_.notes};
   rule_revisions revisions_;
   entity revisions_entity_;  ///< stands for the records of revisions_ in the pipeline; has no type and no state
+  entity horizon_entity_;    ///< the same for the horizon, which is its version
+  timestamp keys_expired_before_;
   std::shared_ptr<timer_sweep> sweep_;
   std::size_t scans_ = 0;  ///< of sweeps, running in the background
   remote_handlers remote_;

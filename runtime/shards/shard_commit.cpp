@@ -92,7 +92,8 @@ std::vector<storage::entity_update> shard::take_updates(pipelined_batch& batch) 
                        .wake_after = touched.wake_after,
                        .taken = std::move(touched.taken),
                        .state_at = touched.states ? batch.written.index : storage::log_index{},
-                       .same_timer = touched.wake_before == touched.wake_after});
+                       .same_timer = touched.wake_before == touched.wake_after,
+                       .is_first = touched.is_first});
     storage::mark_way(updates.back(), touched.version_before);
   }
   return updates;

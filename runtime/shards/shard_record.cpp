@@ -62,9 +62,13 @@ void shard::record(entity& who, const admitted_command& command, hash128_value i
   who.wake_registered = wake;
   if (id != hash128_value{}) {
     who.bytes_since_snapshot += remembered_size_bytes(stored_reply);
-    who.remembered.remember(
-        {.id = id, .body_hash = body_hash, .at = now, .index = index, .reply = std::move(stored_reply)},
-        around_.bounds.remembered_per_entity_max, around_.bounds.remember_for);
+    who.remembered.remember({.id = id,
+                             .body_hash = body_hash,
+                             .at = now,
+                             .index = index,
+                             .reply = std::move(stored_reply),
+                             .from_client = !request.from.principal.empty()},
+                            around_.bounds.remembered_per_entity_max, around_.bounds.remember_for);
     who.chains.extend(request.link);
   }
 

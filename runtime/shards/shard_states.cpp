@@ -4,12 +4,17 @@
 
 #include "base/mutation.hpp"
 #include "runtime/shards/shard.hpp"
+#include "storage/expiry.hpp"
 
 namespace bv::runtime {
 
+result<void> shard::check_writable() const {
+  if (serving()) return {};
+  return failure(error_kind::unavailable, "not_leader", "this node is not currently serving the shard");
+}
+
 void shard::record_state(const entity_key& who, std::function<void(result<void>)> done, bytes first) {
-  if (!serving())
-    return done(failure(error_kind::unavailable, "not_leader", "this node is not currently serving the shard"));
+  if (!serving()) return done(check_writable());
   with_entity(who, [this, done = std::move(done), first = std::move(first)](const result<entity*>& loaded) {
     if (!loaded) return done(failure(loaded.error()));
     if (failed_) return done(failure(*failed_));
@@ -58,6 +63,53 @@ void shard::write_state(entity& who) {
   pipeline_.add(who, entry, {});
   take_snapshot(who, now);
   seal_when_idle();
+}
+
+void shard::keep_alive(const entity_key& who, std::function<void(result<void>)> done) {
+  if (!serving()) return done(check_writable());
+  with_entity(who, [this, done = std::move(done)](const result<entity*>& loaded) {
+    if (!loaded) return done(failure(loaded.error()));
+    if (serving() && (*loaded)->last.value > 0) {
+      pipeline_.add(**loaded, bare_record(**loaded), {});
+      seal_when_idle();
+    }
+    done(check_writable());
+  });
+}
+
+result<void> shard::load_horizon() {
+  horizon_entity_ = {};
+  horizon_entity_.key = storage::horizon_key();
+  BV_ASSIGN(const auto row, around_.store.derived->find(id_, horizon_entity_.key));
+  if (!row) return {};
+  horizon_entity_.version = row->version;
+  horizon_entity_.last = row->last;
+  return {};
+}
+
+bool shard::has_expired(const entity_key& who, storage::log_index last) const {
+  return last.value > 0 && last.value <= horizon_entity_.version && who.type() == storage::expiring_type;
+}
+
+result<void> shard::expire_through(storage::log_index index) {
+  BV_TRY(check_writable());
+  if (index.value <= horizon_entity_.version) return {};
+  horizon_entity_.version = index.value;
+  pipeline_.add(horizon_entity_, bare_record(horizon_entity_), {});
+  seal_when_idle();
+  for (auto next = live_.by_use().begin(); next != live_.by_use().end();)
+    if (entity& who = **next++; has_expired(who.key, who.last)) live_.extract(who);
+  report_live_entities();
+  return {};
+}
+
+void shard::expire_keys_before(timestamp moment) {
+  keys_expired_before_ = moment;
+  for (auto* const who : live_.by_use()) {
+    const auto count = who->remembered.oldest_first().size();
+    who->remembered.forget_client_keys_before(moment);
+    if (who->remembered.oldest_first().size() < count) update_size(*who);
+  }
 }
 
 }  // namespace bv::runtime

@@ -16,6 +16,7 @@ result<void> shard::start() {
   not_serving_.reset();
   pipeline_.resume();
   if (fenced_) return {};
+  BV_TRY(load_horizon());
   around_.committed.on_led(id_, true);
   BV_TRY(wakes_.refill(around_.time.now()));
   check_revisions();

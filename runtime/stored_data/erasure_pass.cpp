@@ -10,6 +10,7 @@
 #include "runtime/entities/upcast.hpp"
 #include "runtime/log/projection.hpp"
 #include "runtime/order/stored_stamps.hpp"
+#include "runtime/stored_data/log_pages.hpp"
 #include "storage/log_rules.hpp"
 
 namespace bv::runtime {
@@ -36,17 +37,6 @@ std::string erasure_cursor_name(const contract_list& types) {
   std::string text;
   for (const auto& event : events) text += event;
   return std::string(storage::erased_records) + "/" + std::to_string(hash64(text));
-}
-
-template <class Visit>
-result<void> visit_batch_records(bytes_view batch, const Visit& visit) {
-  BV_ASSIGN(auto reader, storage::batch_reader::open(batch));
-  storage::record_view record;
-  for (std::vector<storage::event_view> events;;) {
-    BV_ASSIGN(const bool more, reader.next(record, events));
-    if (!more) return {};
-    if (!record.dropped) BV_TRY(visit(record, events));
-  }
 }
 
 }  // namespace
@@ -80,19 +70,12 @@ erasure_pass::erasure_pass(environment around, timestamp now, duration age_min)
       end_(around.store.derived->through(around.shard)) {}
 
 const schema::aggregate_contract* erasure_pass::erasable_type_of(const storage::record_view& record) const {
-  const auto type_and_id = record.entity.substr(record.entity.find('/') + 1);
-  const auto found =
-      std::ranges::find(around_.types, type_and_id.substr(0, type_and_id.find('/')), &schema::aggregate_contract::name);
+  const auto found = std::ranges::find(around_.types, type_of_record(record), &schema::aggregate_contract::name);
   return found == around_.types.end() ? nullptr : *found;
 }
 
 result<std::vector<storage::log_entry>> erasure_pass::page_after(storage::log_index index) const {
-  const auto bounds = around_.store.log->bounds(around_.shard);
-  const auto from = std::max(index.next(), bounds.first);
-  if (!bounds.sound || from > std::min(end_, bounds.last)) return std::vector<storage::log_entry>{};
-  BV_ASSIGN(auto page, around_.store.log->read(around_.shard, from, page_bytes));
-  std::erase_if(page, [this](const storage::log_entry& batch) { return batch.index > end_; });
-  return page;
+  return read_page(*around_.store.log, around_.shard, index, end_);
 }
 
 result<retention_step> erasure_pass::look_for_states() {
@@ -140,8 +123,14 @@ result<retention_step> erasure_pass::collect_page() {
   }
   if (!needs_scrub()) finish();
   // After a crash, the derived store must not point to a record that is gone.
-  if (needs_scrub() && !collecting_) BV_TRY(around_.store.derived->flush());
-  return retention_step{.more = collecting_ || needs_scrub()};
+  if (!needs_scrub() || collecting_) return retention_step{.more = collecting_};
+  BV_TRY(around_.store.derived->flush());
+  for (const auto& [text, found] : tombstones_) {
+    if (found.version < storage::waypoint_events) continue;
+    BV_ASSIGN(const auto entity, entity_key::parse(text));
+    BV_TRY(around_.store.derived->prune(around_.shard, {&entity, 1}, storage::log_index{found.index.value - 1}));
+  }
+  return retention_step{.more = true};
 }
 
 result<bool> erasure_pass::collect(const storage::log_entry& batch) {

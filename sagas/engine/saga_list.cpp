@@ -19,6 +19,7 @@
 
 #include "base/hash.hpp"
 #include "base/hex.hpp"
+#include "base/mutation.hpp"
 #include "base/schema/sagas/saga.hpp"
 #include "base/schema/sagas/saga_list.hpp"
 #include "base/sha256.hpp"
@@ -143,11 +144,18 @@ bool tell(saga_row& row, const run::continued& fact) {
   return std::exchange(row.version, fact.version) != fact.version;
 }
 
+void remove_index_keys(const saga_row& row, std::string_view tenant, runtime::projection_rows& rows) {
+  rows.remove(bytes(saga_index_key('a', {tenant}, row).view()));
+  rows.remove(bytes(saga_index_key('s', {tenant, to_string(row.status)}, row).view()));
+  for (const auto& term : index_terms(row)) rows.remove(bytes(saga_index_key('t', {tenant, term}, row).view()));
+}
+
 class saga_list_projection final : public runtime::projection {
  public:
   std::string name() const override { return "saga_list"; }
   std::uint32_t revision() const override { return 2; }
   runtime::event_order order() const override { return runtime::event_order::per_entity; }
+  bool tolerates_retention() const override { return true; }
   /// Most events of a saga are steps. Every read model of the node would have to pass over them.
   std::vector<runtime::event_interest> interests() const override {
     return {runtime::interest_in<run::contract, run::started, run::compensation_began, run::completed, run::compensated,
@@ -160,16 +168,16 @@ class saga_list_projection final : public runtime::projection {
     BV_TRY(run::contract::decode(logged.payload, happened));
     const auto tenant = logged.entity.tenant();
     const common::key_buffer key('r', {tenant, logged.entity.id()});
-    BV_ASSIGN(const auto edited, common::edit_entity_row<saga_row>(rows, key.view(), logged));
+    BV_ASSIGN(const auto edited, common::edit_row<saga_row>(rows, key.view()));
     auto& row = edited->value;
-    const bool stored = edited->existed;
+    const bool stored = !std::holds_alternative<run::started>(happened);
+    if (stored && !edited->existed) return {};  // the run has expired
+    // A new run may reuse the ID of an expired one.
+    if (!stored && edited->existed) remove_index_keys(std::exchange(row, {}), tenant, rows);
     if (!stored) row.id = logged.entity.id();
     const auto before = row.status;
     const auto terms_before = index_terms(row);
     if (!std::visit([&](const auto& fact) { return tell(row, fact); }, happened)) return {};
-    if (!stored && !std::holds_alternative<run::started>(happened))
-      return failure(error_kind::internal, "projection_gap", "an event of a saga came before it was started",
-                     logged.entity.text());
 
     if (!stored) rows.insert(saga_index_key('a', {tenant}, row).view(), row.id);
     if (row.status != before) {
@@ -183,6 +191,16 @@ class saga_list_projection final : public runtime::projection {
       if (!std::ranges::binary_search(terms_before, term))
         rows.insert(saga_index_key('t', {tenant, term}, row).view(), row.id);
     rows.put_decoded(key.view(), edited);
+    return {};
+  }
+
+  result<void> remove_expired_run(const entity_key& run, timestamp until,
+                                  runtime::projection_rows& rows) const override {
+    auto key = row_key(run.tenant(), run.id());
+    BV_ASSIGN(const auto row, common::edit_row<saga_row>(rows, key));
+    if (!row->existed || row->value.started_at > until || mutated("expired-run-keeps-row")) return {};
+    remove_index_keys(row->value, run.tenant(), rows);
+    rows.remove(std::move(key));
     return {};
   }
 };

@@ -141,6 +141,7 @@ class acknowledged_once_checker final : public judge {
     if (before.refused_for_now) return true;
     if (again - first > bounds_.remembered_per_entity_max) return true;
     const auto over = before.decided_at + bounds_.remember_for;
+    if (!before.principal.empty() && log.remembered[again]->decided_at > over) return true;
     return std::any_of(log.remembered.begin() + static_cast<std::ptrdiff_t>(first) + 1,
                        log.remembered.begin() + static_cast<std::ptrdiff_t>(again),
                        [&](const auto* one) { return one->decided_at > over; });

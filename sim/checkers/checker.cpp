@@ -47,7 +47,8 @@ std::vector<invariant> invariants(const domain_list& hosted) {
       money_conserved(),     acknowledged_once(),     log_sound(),           sagas_end(),         timers_fire(),
       linearizable(),        last_state_is_the_log(), read_models_follow(),  bounded_memory(),    replicas_agree(),
       commits_are_safe(),    promises_kept(),         one_leader_a_term(),   served_when_level(), stale_is_committed(),
-      one_state_a_version(), rejections_declared(),   schedules_fire_once(), traces_connected(),  repeated_effect()};
+      one_state_a_version(), rejections_declared(),   schedules_fire_once(), traces_connected(),  repeated_effect(),
+      bounded_disk()};
   std::ranges::copy(region_invariants(), std::back_inserter(all));
   if (!hosted) return all;
   for (const auto& owner : *hosted) {

@@ -48,6 +48,7 @@ invariant rejections_declared();
 invariant last_state_is_the_log();
 invariant read_models_follow();
 invariant bounded_memory();
+invariant bounded_disk();
 invariant replicas_agree();
 invariant commits_are_safe();
 invariant promises_kept();

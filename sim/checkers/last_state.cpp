@@ -8,6 +8,8 @@
 #include "sim/checkers/domain_book.hpp"
 #include "sim/checkers/invariant.hpp"
 #include "sim/checkers/read_events.hpp"
+#include "sim/checkers/saga_book.hpp"
+#include "sim/plan/retained_types.hpp"
 
 namespace bv::sim {
 namespace {
@@ -34,6 +36,9 @@ class last_state_checker final : public judge {
       const auto place = node_name(shown.node) + " " + std::string(shown.entity.type_and_id());
       const auto known = versions.extract({shown.node, shown.entity.text()});
       const auto version = known.empty() ? 0 : known.mapped();
+      if (shown.version == 0 && version > 0 &&
+          may_have_expired(told, shown, committed[{shown.node, shown.entity.text()}]))
+        continue;
       // A cluster goes on writing about itself while it is looked at.
       if (shown.version < version &&
           shown.version >= version_at(committed[{shown.node, shown.entity.text()}], shown.asked_at))
@@ -57,6 +62,18 @@ class last_state_checker final : public judge {
   static std::uint64_t version_at(const std::map<timestamp, std::uint64_t>& committed, timestamp when) {
     const auto after = committed.upper_bound(when);
     return after == committed.begin() ? 0 : std::prev(after)->second;
+  }
+  [[nodiscard]] bool may_have_expired(const books& told, const observations::last_state& shown,
+                                      const std::map<timestamp, std::uint64_t>& committed) const {
+    if (shown.entity.type() != storage::expiring_type || !expires_runs(plan_)) return false;
+    const auto& runs = told.sagas().of(system_of(shown.node, shown.entity));
+    const auto run = runs.find(shown.entity.id());
+    if (run != runs.end() && !run->second.now.over() && run->second.now.status != sagas::run::status::unstarted)
+      return false;
+    // A record is stamped before it is committed, and by a clock that may be skewed.
+    const auto ended =
+        std::ranges::find(committed, committed.rbegin()->second, [](const auto& at) { return at.second; });
+    return shown.asked_at - ended->first >= plan_.ends.keep / 2;
   }
   static std::string wrong_with(const books& told, const observations::last_state& shown) {
     if (shown.version == 0) return {};

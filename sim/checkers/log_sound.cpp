@@ -6,6 +6,7 @@
 
 #include "sim/checkers/invariant.hpp"
 #include "sim/checkers/read_events.hpp"
+#include "sim/plan/retained_types.hpp"
 
 namespace bv::sim {
 namespace {
@@ -42,7 +43,8 @@ class log_sound_checker final : public judge {
  public:
   static constexpr std::string_view invariant_name = "log_sound";
 
-  explicit log_sound_checker(const plan& of) : judge(invariant_name), clustered_(of.where.clustered()) {}
+  explicit log_sound_checker(const plan& of)
+      : judge(invariant_name), has_other_batches_(of.where.clustered() || expires_runs(of)) {}
 
   void on_record(const observed_record& record, std::vector<violation>& found) override {
     check_place(record, found);
@@ -78,8 +80,8 @@ class log_sound_checker final : public judge {
   /// Batches and offsets follow one another without gaps.
   void check_place(const observed_record& record, std::vector<violation>& found) {
     auto& end = ends_[{record.node, record.shard}];
-    // In a cluster, replication itself writes batches without records in between.
-    const bool follows = record.index.value == end.index + 1 || (clustered_ && record.index.value > end.index);
+    // Replication and the expiry of runs write batches of their own in between.
+    const bool follows = record.index.value == end.index + 1 || (has_other_batches_ && record.index.value > end.index);
     if (record.index.value != end.index && !follows)
       report(found, record.committed_at,
              place_of(record) + ": batch " + std::to_string(record.index.value) + " comes after batch " +
@@ -110,7 +112,7 @@ class log_sound_checker final : public judge {
     std::uint64_t version = 0;
   };
 
-  const bool clustered_;
+  const bool has_other_batches_;
   std::map<node_shard, log_end> ends_;
   std::map<node_entity, entity_end> entities_;
   std::map<node_shard, std::vector<std::uint64_t>> told_;

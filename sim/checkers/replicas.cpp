@@ -42,6 +42,12 @@ invariant served_when_level() {
           make<breach::served_when_level>};
 }
 
+invariant bounded_disk() {
+  return {
+      {breach::bounded_disk, "With a [growth] table, no key space of a node's store grows under a steady workload."},
+      make<breach::bounded_disk>};
+}
+
 std::vector<invariant> region_invariants() {
   return {
       {{breach::follower_consistent,

@@ -87,6 +87,17 @@ std::vector<mutant> regression_mutants() {
       {"rejoin-waits-for-followers", "A former primary waits for a quorum of members that have missed its whole epoch.",
        "settles"},
       {"retry-span-dropped", "A saga's retry has no span if the clock is set back during it.", "traces_connected"},
+      // Bugs of retention.
+      {"passed-state-kept", "A state record that the drop cursor has passed is never dropped.", "bounded_disk"},
+      {"dropped-records-keep-waypoints", "The waypoints of dropped records stay.", "bounded_disk"},
+      {"moved-timer-kept", "A follower keeps a timer that the leader has moved without a record.", "bounded_disk"},
+      {"expired-run-keeps-row", "An expired run stays in the list of sagas.", "bounded_disk"},
+      {"expired-run-keeps-index-row", "An expired run stays in the entity index.", "bounded_disk"},
+      {"long-run-keeps-early-records", "The records that a run wrote before the previous horizon stay.",
+       "bounded_disk"},
+      {"parked-run-expires", "A parked run expires like a finished one.", "last_state_is_the_log"},
+      {"run-expires-before-reaction", "A run expires although the reaction that started it will repeat the start.",
+       "log_sound"},
       // Bugs of workflows, which no built-in domain has.
       {"call-id-without-iteration", "A workflow that continues reuses the command ids of its first iteration.",
        "expected"},

@@ -24,5 +24,6 @@ inline constexpr std::string_view handlers_succeed = "handlers_succeed";
 inline constexpr std::string_view log_sound = "log_sound";
 inline constexpr std::string_view timers_fire = "timers_fire";
 inline constexpr std::string_view read_models_follow = "read_models_follow";
+inline constexpr std::string_view bounded_disk = "bounded_disk";
 
 }  // namespace bv::sim::breach

@@ -264,6 +264,15 @@ struct short_log {
   friend bool operator==(const short_log&, const short_log&) = default;
 };
 
+/// Under a steady workload, no key space may be much larger at `until` than at `from`. Both count from the clients' start.
+struct growth_limit {
+  duration from{}, until{};  ///< `until` 0: nothing is checked
+  std::uint32_t percent_max = 5;
+  std::uint32_t slack_bytes = 256;         ///< allowed in addition, for key spaces with few keys
+  std::vector<std::string> may_grow = {};  ///< names of key spaces
+  friend bool operator==(const growth_limit&, const growth_limit&) = default;
+};
+
 /// A scripted response of an external service. Responses with the same service, method, path and key form a sequence:
 /// they are used in order, and the last one repeats.
 struct service_response {
@@ -369,6 +378,7 @@ struct plan {
   bool strict = false;            ///< what is otherwise a warning violates its invariant
   bool supervise_clocks = false;  ///< a wrong_clock_fault implies it
   bv::sagas::saga_settings saga_options = {};  ///< of all nodes
+  growth_limit growth = {};
   friend bool operator==(const plan&, const plan&) = default;
 };
 

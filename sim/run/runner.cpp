@@ -259,6 +259,7 @@ void runner::let_loose() {
   for (const auto& node : world_.nodes()) outcome_.journal_writes.push_back(node->disk().writes());
   if (client_source_ != nullptr) ask_client_source(client_source_->first_decision());
   faults_.arm();
+  watch_growth();
   if (observer_) observer_->begin();
   if (regions_) regions_->inject_crashes_until(chaos_ends());
   loose_ = true;

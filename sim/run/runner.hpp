@@ -76,6 +76,8 @@ class runner {
                             const std::function<bool(const observed_record&)>& lost);
   void lose_batches(storage::shard_id shard, storage::log_index from);
   void audit_true_time();
+  /// Schedules the measurements of the plan's growth limit.
+  void watch_growth();
   result<void> set_up_regions();
   void audit_regions();
   /// Reports a violation if the plan checks that invariant.

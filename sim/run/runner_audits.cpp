@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 #include <iterator>
+#include <map>
 #include <set>
 #include <utility>
 
@@ -10,12 +11,66 @@
 #include "sim/checkers/invariant.hpp"
 #include "sim/checkers/saga_book.hpp"
 #include "sim/observe/breach.hpp"
+#include "sim/plan/retained_types.hpp"
 #include "sim/region/region_pair.hpp"
 #include "sim/run/read_model_audit.hpp"
 #include "sim/run/runner.hpp"
 #include "sim/run/timer_audit.hpp"
 
 namespace bv::sim {
+namespace {
+
+/// The samples of one node around one time. Each round of retention changes the sizes, so their means are compared.
+struct size_samples {
+  std::map<std::string, std::uint64_t> sums;  ///< by key space
+  std::uint64_t count = 0;
+};
+using samples_by_node = std::map<std::string, size_samples>;
+
+/// Compares each node with the largest early size of any node, because a node may have joined in between.
+std::vector<std::string> excessive_growth(const growth_limit& limit, const samples_by_node& early,
+                                          const samples_by_node& late) {
+  if (early.empty() || late.empty()) return {"no node was up when the sizes were to be measured"};
+  std::map<std::string, std::uint64_t> before;
+  for (const auto& [node, samples] : early)
+    for (const auto& [space, sum] : samples.sums) before[space] = std::max(before[space], sum / samples.count);
+  std::vector<std::string> found;
+  for (const auto& [node, samples] : late)
+    for (const auto& [space, sum] : samples.sums) {
+      const auto size = sum / samples.count, size_max = before[space] * (100 + limit.percent_max) / 100;
+      if (size > size_max + limit.slack_bytes && std::ranges::count(limit.may_grow, space) == 0)
+        found.push_back(node + ": the key space " + space + " has grown from " + std::to_string(before[space]) +
+                        " to " + std::to_string(size) + " bytes");
+    }
+  return found;
+}
+
+}  // namespace
+
+void runner::watch_growth() {
+  constexpr int sample_count = 24;
+  const auto& limit = what_.growth;
+  if (limit.until == duration::zero()) return;
+  const auto early = std::make_shared<samples_by_node>(), late = std::make_shared<samples_by_node>();
+  const auto measure = [this](samples_by_node& into) {
+    for (const auto& node : world_.nodes()) {
+      if (!node->up() || !world_.belongs(*node)) continue;
+      const auto sizes = node->key_space_sizes();
+      if (!sizes) continue;  // a corrupt log is another invariant's matter
+      auto& samples = into[node->name()];
+      for (const auto& [space, size] : *sizes) samples.sums[space] += size;
+      ++samples.count;
+    }
+  };
+  for (int i = sample_count; i > 0; --i) {
+    const auto lead = limit.from / 3 * i / sample_count;
+    world_.time().after(limit.from - lead, [measure, early] { measure(*early); });
+    world_.time().after(limit.until - lead, [measure, late] { measure(*late); });
+  }
+  world_.time().after(limit.until, [this, early, late] {
+    for (const auto& growth : excessive_growth(what_.growth, *early, *late)) breached(breach::bounded_disk, growth);
+  });
+}
 
 void runner::breached(std::string_view invariant, const std::string& what) {
   // This one has no checker, so that a scenario's `invariants` list cannot hide a bug in application code.
@@ -52,11 +107,14 @@ bool runner::depends_on_arrival(std::string_view read_model) const {
 }
 
 bool runner::loses_dropped_events(std::string_view read_model) const {
-  if (what_.ends.type.empty() || !what_.hosted) return false;
+  if (read_model == "saga_list") return expires_runs(what_);
+  if (!what_.hosted) return false;
+  const auto types = retained_types(what_.ends);
   return std::ranges::any_of(*what_.hosted, [&](const auto& domain) {
     return std::ranges::any_of(domain.views, [&](const auto& view) {
       return view.rules->loses_dropped_events() && view.rules->name() == read_model &&
-             runtime::wanted(view.rules->interests(), what_.ends.type);
+             std::ranges::any_of(types,
+                                 [&](const auto& type) { return runtime::wanted(view.rules->interests(), type); });
     });
   });
 }

@@ -10,6 +10,7 @@
 #include "runtime/shards/rule_revisions.hpp"
 #include "storage/backup/epoch.hpp"
 #include "storage/batch.hpp"
+#include "storage/expiry.hpp"
 
 namespace bv::sim {
 namespace {
@@ -43,7 +44,7 @@ result<std::vector<observed_record>> batch_records(std::span<const schema::aggre
       continue;
     }
     BV_ASSIGN(auto entity, entity_key::parse(record.entity));
-    if (entity == runtime::rule_revisions::key()) continue;
+    if (entity == runtime::rule_revisions::key() || entity == storage::horizon_key()) continue;
     const auto* const contract = find_contract(contracts, entity.type());
     if (!contract)
       return failure(error_kind::internal, "journal_corrupt", "a record of an unknown type", entity.text());

@@ -80,6 +80,8 @@ class node_disk {
   result<void> delete_log_files(bool only_wal);
   /// Every cursor that was ever written.
   [[nodiscard]] const std::set<backup_image::cursor_key>& cursor_keys() const { return cursor_keys_; }
+  /// As memory_disk::key_space_sizes(). Empty in tier rocks.
+  [[nodiscard]] std::map<std::string, std::uint64_t> key_space_sizes() const;
 
   /// From now on until it is opened again every write fails so.
   void fail_writes(const error& why);

@@ -7,6 +7,7 @@
 #include "base/mutation.hpp"
 #include "runtime/cluster/features.hpp"
 #include "runtime/replication/log_start.hpp"
+#include "sim/plan/retained_types.hpp"
 #include "sim/world/sim_node_process.hpp"
 
 namespace bv::sim {
@@ -22,11 +23,12 @@ void shorten_log(const short_log& wanted, runtime::retention_options& options) {
   if (wanted == short_log{}) return;
   options.rest = wanted.rest;
   options.way_back = wanted.way_back;
-  if (wanted.type.empty()) return;
-  auto rule = std::ranges::find(options.rules, wanted.type, &runtime::retention_rule::type);
-  if (rule == options.rules.end()) rule = options.rules.insert(rule, {wanted.type});
-  rule->keep = wanted.keep;
-  rule->way_back = wanted.way_back;
+  for (const auto& type : retained_types(wanted)) {
+    auto rule = std::ranges::find(options.rules, type, &runtime::retention_rule::type);
+    if (rule == options.rules.end()) rule = options.rules.insert(rule, {type});
+    rule->keep = wanted.keep;
+    rule->way_back = wanted.way_back;
+  }
 }
 
 }  // namespace
@@ -133,7 +135,7 @@ result<void> sim_node::start() {
     options.bounds.command_size_bytes_max =
         std::max(what.bounds.command_size_bytes_max, what.saga_options.command_size_bytes_max());
   shorten_log(what.ends, options.retention);
-  BV_TRY(check_retention(options.retention.rules, options.aggregates, options.projections));
+  BV_TRY(check_retention(options.retention.rules, options.aggregates, options.projections, what.bounds.remember_for));
   if (region_) {
     BV_ASSIGN(starting->site, region_->configure(options, turns_->system(), starting->store));
   }

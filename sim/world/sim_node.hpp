@@ -102,6 +102,8 @@ class sim_node {
   [[nodiscard]] bool is_admitted_duplicate() const { return is_admitted_duplicate_; }
   /// Up to where the retention of the running process has dropped records of the type.
   [[nodiscard]] storage::log_index dropped_through(std::string_view type, storage::shard_id shard) const;
+  /// The size of each key space of the running process's store, by name.
+  [[nodiscard]] result<std::map<std::string, std::uint64_t>> key_space_sizes() const;
   /// That of its latest process. Null unless the plan supervises clocks.
   [[nodiscard]] runtime::clock_supervisor* supervisor() const { return supervisor_.get(); }
   /// The time that its latest process uses. clock() is the machine's.

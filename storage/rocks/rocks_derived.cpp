@@ -8,10 +8,9 @@
 #include "storage/coding.hpp"
 #include "storage/replay.hpp"
 #include "storage/rocks/bounded_iterator.hpp"
+#include "storage/rocks/derived_keys.hpp"
 #include "storage/rocks/files/rewrite.hpp"
-#include "storage/rocks/state_places.hpp"
 #include "storage/rocks/status.hpp"
-#include "storage/rocks/waypoints.hpp"
 
 namespace bv::storage {
 namespace {
@@ -32,22 +31,6 @@ constexpr std::uint64_t updates_between_flushes = 150'000;
 /// they are being written, before something else must be wrong.
 constexpr int looks_max = 1000;
 
-/// Valid until the thread's next call.
-const bytes& row_key(char kind, shard_id shard, std::string_view entity) {
-  thread_local bytes key;
-  put_key16(key.assign(1, kind), shard.value);
-  return key.append(entity);
-}
-
-bytes timer_key(shard_id shard, timestamp due, std::string_view entity) {
-  bytes key(1, 't');
-  put_key16(key, shard.value);
-  // The sign bit is turned, so that moments before 1970 sort first.
-  put_key64(key, static_cast<std::uint64_t>(due.ns) ^ (std::uint64_t{1} << 63));
-  key.append(entity);
-  return key;
-}
-
 constexpr std::size_t key_head_size = 1 + 2;
 
 void put_row(rocksdb::WriteBatch& batch, shard_id shard, const entity_update& update) {
@@ -56,14 +39,6 @@ void put_row(rocksdb::WriteBatch& batch, shard_id shard, const entity_update& up
   put_varint(row, update.index.value);
   put_fixed(row, update.wake_after.ns);
   batch.Put(row_key('e', shard, update.entity.text()), row);
-}
-
-void put_snapshot(rocksdb::WriteBatch& batch, shard_id shard, const entity_update& update) {
-  bytes snap;
-  put_varint(snap, update.taken->version);
-  put_varint(snap, update.taken->index.value);
-  snap.append(update.taken->data);
-  batch.Put(row_key('s', shard, update.entity.text()), snap);
 }
 
 void put_timer(rocksdb::WriteBatch& batch, shard_id shard, const entity_update& update) {
@@ -195,8 +170,9 @@ result<void> rocks_derived::drain(shard_id shard) {
   sorted.reserve(from.draining.size());
   for (const auto& [entity, update] : from.draining) sorted.push_back(&update);
   std::ranges::sort(sorted, {}, [](const auto* update) -> const std::string& { return update->entity.text(); });
-  BV_TRY(write_snapshots(shard, sorted));
   rocksdb::WriteBatch batch;
+  BV_TRY(remove_outdated(shard, sorted, batch));
+  BV_TRY(write_snapshots(shard, sorted));
   for (const auto put : {put_row, put_timer, put_state_place, put_waypoints})
     for (const auto* update : sorted) put(batch, shard, *update);
   derived_db::put_mark(batch, shard, through);
@@ -214,7 +190,7 @@ result<void> rocks_derived::write_snapshots(shard_id shard, const std::vector<co
   log_index newest;
   for (const auto* update : rows) {
     if (!update->taken) continue;
-    put_snapshot(batch, shard, *update);
+    put_snapshot(batch, shard, update->entity, *update->taken);
     newest = std::max(newest, update->taken->index);
   }
   if (newest == log_index{}) return {};
@@ -238,7 +214,7 @@ result<std::optional<entity_row>> rocks_derived::find(shard_id shard, const enti
   auto& staged = *stages_.at(shard.value);
   for (int look = 0; look < looks_max; ++look) {
     entity_row row;
-    bool known = false;
+    bool known = false, is_new = false;
     {
       const std::lock_guard lock(staged.mutex);
       for (const auto* rows : {&staged.draining, &staged.fresh}) {
@@ -248,10 +224,11 @@ result<std::optional<entity_row>> rocks_derived::find(shard_id shard, const enti
         row.version = found->second.version;
         row.last = found->second.index;
         row.wake = found->second.wake_after;
-        if (found->second.taken) row.newest_snapshot = found->second.taken;
+        is_new = is_new || found->second.is_first;
+        if (found->second.taken || found->second.is_first) row.newest_snapshot = found->second.taken;
       }
     }
-    if (known && row.newest_snapshot) return std::optional{std::move(row)};
+    if (is_new || row.newest_snapshot) return std::optional{std::move(row)};
     BV_ASSIGN(const bool stored, find_stored(shard, entity, known, row));
     if (!known && !stored) return std::optional<entity_row>{};
     if (!row.newest_snapshot || row.newest_snapshot->version <= row.version) return std::optional{std::move(row)};
@@ -286,11 +263,7 @@ result<bool> rocks_derived::find_stored(shard_id shard, const entity_key& entity
     const auto status = db_->db().Get({}, row_key('e', shard, entity.text()), &value);
     if (status.IsNotFound()) return false;
     BV_TRY(checked(status, "can't read the row of " + entity.text()));
-    decoder in(value);
-    row.version = in.varint();
-    row.last = log_index{in.varint()};
-    row.wake.ns = in.fixed<std::int64_t>();
-    if (!in.ok) return malformed(entity);
+    if (!decode_row(value, row)) return malformed(entity);
   }
   const auto status = db_->db().Get({}, row_key('s', shard, entity.text()), &value);
   if (status.IsNotFound()) return true;

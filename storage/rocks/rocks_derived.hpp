@@ -25,6 +25,8 @@ class rocks_derived final : public derived_store {
 
   void apply(shard_id shard, log_index through, std::vector<entity_update> updates) override;
   [[nodiscard]] bool is_backlogged(shard_id shard) const override { return stages_.at(shard.value)->is_full; }
+  result<void> prune(shard_id shard, std::span<const entity_key> entities, log_index through) override;
+  result<void> replace_snapshot(shard_id shard, const entity_key& entity, const snapshot& smaller) override;
   result<std::optional<entity_row>> find(shard_id shard, const entity_key& entity) override;
   result<log_index> state_at(shard_id shard, const entity_key& entity) override;
   result<log_index> waypoint_at(shard_id shard, const entity_key& entity, std::uint64_t version) override;
@@ -59,6 +61,8 @@ class rocks_derived final : public derived_store {
   result<void> drain(shard_id shard);
   result<void> drain_all();
   result<void> write_snapshots(shard_id shard, const std::vector<const entity_update*>& rows);
+  result<void> remove_outdated(shard_id shard, const std::vector<const entity_update*>& rows,
+                               rocksdb::WriteBatch& timers);
   result<std::vector<entity_key>> keys_with(shard_id shard, std::string_view key_prefix, std::string_view after,
                                             std::size_t count_max);
   wake_ups staged_wake_ups(shard_id shard);

@@ -1,27 +1,16 @@
-// Where the log holds whole states of entities: {l, shard BE16, entity} → {index varint}. Keys of their own, because an entity's row is
-// written without a look at the one before.
-#include "storage/rocks/state_places.hpp"
-
-#include "storage/coding.hpp"
+// Where the log holds whole states of entities. These are keys of their own, because an entity's row is written without
+// a look at the one before.
+#include "storage/rocks/derived_keys.hpp"
 #include "storage/rocks/rocks_derived.hpp"
 #include "storage/rocks/status.hpp"
 
 namespace bv::storage {
-namespace {
-
-bytes state_place_key(shard_id shard, std::string_view entity) {
-  bytes key(1, 'l');
-  put_key16(key, shard.value);
-  return key.append(entity);
-}
-
-}  // namespace
 
 void put_state_place(rocksdb::WriteBatch& batch, shard_id shard, const entity_update& update) {
   if (update.state_at.value == 0) return;
   bytes place;
   put_varint(place, update.state_at.value);
-  batch.Put(state_place_key(shard, update.entity.text()), place);
+  batch.Put(row_key('l', shard, update.entity.text()), place);
 }
 
 result<log_index> rocks_derived::state_at(shard_id shard, const entity_key& entity) {
@@ -33,7 +22,7 @@ result<log_index> rocks_derived::state_at(shard_id shard, const entity_key& enti
         return found->second.state_at;
   }
   std::string value;
-  const auto status = db_->db().Get({}, state_place_key(shard, entity.text()), &value);
+  const auto status = db_->db().Get({}, row_key('l', shard, entity.text()), &value);
   if (status.IsNotFound()) return log_index{};
   BV_TRY(checked(status, "can't read where the state of " + entity.text() + " is"));
   return log_index{decoder(value).varint()};

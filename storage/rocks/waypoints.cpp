@@ -1,26 +1,13 @@
-// Waypoints in the histories of entities: {h, shard BE16, entity, 0, version BE64} → {index varint}.
-#include "storage/rocks/waypoints.hpp"
-
+// Waypoints in the histories of entities.
 #include <algorithm>
 #include <limits>
 
-#include "storage/coding.hpp"
 #include "storage/rocks/bounded_iterator.hpp"
+#include "storage/rocks/derived_keys.hpp"
 #include "storage/rocks/rocks_derived.hpp"
 #include "storage/rocks/status.hpp"
 
 namespace bv::storage {
-namespace {
-
-bytes waypoint_key(shard_id shard, const entity_key& entity, std::uint64_t version) {
-  bytes key(1, 'h');
-  put_key16(key, shard.value);
-  key.append(entity.text()) += '\0';
-  put_key64(key, version);
-  return key;
-}
-
-}  // namespace
 
 void put_waypoints(rocksdb::WriteBatch& batch, shard_id shard, const entity_update& update) {
   for (const auto& [version, index] : update.waypoints) {
@@ -42,6 +29,7 @@ result<log_index> rocks_derived::waypoint_at(shard_id shard, const entity_key& e
       const auto& all = found->second.waypoints;
       if (const auto at = std::ranges::lower_bound(all, version, {}, &waypoint::version); at != all.end())
         nearest = at->index;
+      if (found->second.is_first) return nearest;
     }
   }
   bounded_iterator at(db_->db(), db_->db().DefaultColumnFamily(), waypoint_key(shard, entity, version),

@@ -34,6 +34,7 @@ struct Remembered {
   bodyHash @2 :UInt64;
   at @3 :Int64 $Bv.instant;
   reply @4 :Data;
+  fromClient @5 :Bool $Bv.doc("An idempotency key, and not the ID of a saga's or a reaction's command.");
 }
 
 struct EntitySnapshot {

@@ -1,5 +1,6 @@
 #include "sagas/engine/engine.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "base/mutation.hpp"
@@ -13,6 +14,32 @@ namespace {
 
 run::state& state_of(runtime::entity_state& state) { return static_cast<saga_entity&>(state).value; }
 const run::state& state_of(const runtime::entity_state& state) { return static_cast<const saga_entity&>(state).value; }
+
+/// Whether nothing of the run itself needs it any more. A repeatable run is never finished: if it started anew under its
+/// ID, its calls would repeat command IDs.
+bool is_finished(const run::state& run, timestamp now) {
+  if (run.status == run::status::parked && mutated("parked-run-expires")) return true;
+  if (run.status != run::status::unstarted) return is_over(run.status) && !is_active(run) && !run.repeatable;
+  return std::ranges::all_of(run.early_signals,
+                             [now](const auto& early) { return early.signal.at < now - early_signal_lifetime; });
+}
+
+/// Whether a run that has started or joined this one may still repeat that call, restart the run or compensate it.
+result<bool> is_referenced(const run::state& run, const runtime::aggregate_type::state_reader& read) {
+  constexpr duration clock_difference_max = std::chrono::minutes{1};
+  for (const auto& follower : run.followers) {
+    BV_ASSIGN(const auto other, read(follower.saga));
+    const auto& waiting = state_of(*other);
+    if (waiting.status != run::status::unstarted && !is_over(waiting.status) && waiting.iteration == follower.iteration)
+      return true;
+  }
+  if (!run.parent || std::ranges::count(run.followers, *run.parent, &run::follower::saga) > 0) return false;
+  // A parent that does not wait for its child leaves no iteration number in it.
+  BV_ASSIGN(const auto other, read(*run.parent));
+  const auto& parent = state_of(*other);
+  return parent.status != run::status::unstarted && !is_over(parent.status) &&
+         parent.iteration_started_at <= run.started_at + clock_difference_max;
+}
 
 /// Not a typed_aggregate because its decisions need the definitions.
 class saga_aggregate final : public runtime::aggregate_type {
@@ -67,6 +94,10 @@ class saga_aggregate final : public runtime::aggregate_type {
   bool in_progress(const runtime::entity_state& state) const override {
     const auto& now = state_of(state);
     return now.status == run::status::running || now.status == run::status::compensating;
+  }
+  result<bool> may_expire(const runtime::entity_state& state, timestamp now, const state_reader& read) const override {
+    if (!is_finished(state_of(state), now)) return false;
+    return is_referenced(state_of(state), read).map(std::logical_not{});
   }
   runtime::process_phase phase(const runtime::entity_state& state) const override {
     const auto& now = state_of(state);

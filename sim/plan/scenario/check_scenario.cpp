@@ -29,6 +29,7 @@ class check {
   std::vector<error> all() && {
     check_world();
     check_phases();
+    check_growth();
     for (auto& problem : check_recorded_tables(what_)) found_.push_back(std::move(problem));
     check_props();
     check_clients();
@@ -62,6 +63,19 @@ class check {
   void complain(error why) {
     why.context = at_ + (why.context.empty() ? "" : ", " + why.context);
     found_.push_back(std::move(why));
+  }
+
+  void check_growth() {
+    const auto& limit = what_.growth;
+    if (limit == growth_limit{}) return;
+    at_ = "growth";
+    const auto& time = what_.time;
+    if (limit.from <= duration::zero() || limit.until <= limit.from)
+      complain("plan_value", "`from` must be above 0, and `until` later than `from`");
+    else if (limit.until - time.linger > time.warm_up + time.chaos)
+      complain("plan_value", "the run may end before `until`: lengthen `chaos` or `linger`");
+    if (what_.where.tier != storage_tier::memory)
+      complain("plan_value", "sizes are measured only in the tier \"memory\"");
   }
 
   void check_node(std::size_t node) {

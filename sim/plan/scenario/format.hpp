@@ -7,6 +7,7 @@
 #include "sim/plan/crowd.hpp"
 #include "sim/plan/plan.hpp"
 #include "sim/plan/playbook.hpp"
+#include "sim/plan/scenario/growth_format.hpp"
 #include "sim/plan/scenario/saga_format.hpp"
 
 // The format of scenario files, one function a table. What reads files (table_reader), writes them (table_writer) and

@@ -280,6 +280,7 @@ read_file read_plan(const table& keys, std::uint64_t seed, const domain_list& ho
   read_section(root, "limits", [&](auto& table) { format::describe(table, drawn.bounds); });
   read_section(root, "sagas", [&](auto& table) { format::describe(table, drawn.saga_options); });
   read_section(root, "retention", [&](auto& table) { format::describe(table, drawn.ends); });
+  read_section(root, "growth", [&](auto& table) { format::describe(table, drawn.growth); });
   read_section(root, "network", [&](auto& table) { format::describe(table, drawn.network); });
   read_section(root, "processor", [&](auto& table) { format::describe(table, drawn.processor); });
   read_section(root, "patience", [&](auto& table) { format::describe(table, drawn.clients_patience); });

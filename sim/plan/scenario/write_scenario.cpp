@@ -158,6 +158,7 @@ std::string write_scenario(plan what, const file_head& head) {
   text += section("[limits]", lines_of(what.bounds));
   text += section("[sagas]", lines_of(what.saga_options));
   text += section("[retention]", lines_of(what.ends));
+  text += section("[growth]", lines_of(what.growth));
   text += section("[network]", lines_of(what.network));
   text += section("[processor]", lines_of(what.processor));
   text += section("[patience]", lines_of(what.clients_patience));

@@ -16,6 +16,12 @@ class exact_derived final : public storage::derived_store {
   void apply(shard_id shard, storage::log_index through, std::vector<storage::entity_update> updates) override {
     behind_->apply(shard, through, std::move(updates));
   }
+  result<void> prune(shard_id id, std::span<const entity_key> entities, storage::log_index through) override {
+    return behind_->prune(id, entities, through);
+  }
+  result<void> replace_snapshot(shard_id id, const entity_key& entity, const storage::snapshot& smaller) override {
+    return behind_->replace_snapshot(id, entity, smaller);
+  }
   result<std::optional<storage::entity_row>> find(shard_id shard, const entity_key& entity) override {
     return behind_->find(shard, entity);
   }

@@ -196,7 +196,8 @@ result<void> running_node::parts::make_node() {
     options.check_type = std::bind_front(&app_agreement::check_type, &cluster_apps);
   }
   hosted.register_with(options);
-  BV_TRY(check_retention(options.retention.rules, options.aggregates, options.projections));
+  BV_TRY(
+      check_retention(options.retention.rules, options.aggregates, options.projections, options.bounds.remember_for));
   if (region) BV_TRY(region->site().configure(options));
   node = std::make_unique<runtime::node>(actors.system(), store, time, std::move(options));
   if (region) {

@@ -25,6 +25,12 @@ class unsure final : public storage::derived_store {
   void apply(shard_id of, log_index through, std::vector<storage::entity_update> updates) override {
     knows_.apply(of, through, std::move(updates));
   }
+  result<void> prune(shard_id id, std::span<const entity_key> entities, storage::log_index through) override {
+    return knows_.prune(id, entities, through);
+  }
+  result<void> replace_snapshot(shard_id id, const entity_key& entity, const storage::snapshot& smaller) override {
+    return knows_.replace_snapshot(id, entity, smaller);
+  }
   result<std::optional<storage::entity_row>> find(shard_id of, const entity_key& entity) override {
     if (broken) return failure(error_kind::internal, "disk_failed", "unreadable");
     return knows_.find(of, entity);

@@ -193,7 +193,7 @@ std::span<const sharing_rule> sharing_rules() {
       {{"retention", "*"}, sharing_scope::both_regions},
       {{"shop limits telemetry", "*"}, sharing_scope::both_regions},
       {{"stripe soap", "enabled shop"}, sharing_scope::both_regions},
-      {{"runtime", "remember_for_hours"}, sharing_scope::both_regions},
+      {{"runtime", "remember_for_hours remember_for_s"}, sharing_scope::both_regions},
       {{"sagas", "*"}, sharing_scope::both_regions},
       {{"auth", "mode"}, sharing_scope::both_regions},
       {{"auth", "operators"}},

@@ -224,6 +224,7 @@ config::table runtime_table() {
       .key("live_entities_bytes_max", integer(1 << 20, std::int64_t{1} << 40), &limits::live_entities_bytes_max)
       .key("idle_before_passivation_s", span<std::chrono::seconds>(1, 86'400), &limits::idle_before_passivation)
       .key("remember_for_hours", span<std::chrono::hours>(24, 8760), &limits::remember_for)
+      .key("remember_for_s", span<std::chrono::seconds>(1, 31'536'000), &limits::remember_for)
       .key("default_deadline_ms", span<milliseconds>(10, 600'000), &limits::default_deadline);
 }
 

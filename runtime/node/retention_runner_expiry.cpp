@@ -2,7 +2,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/mutation.hpp"
 #include "runtime/log/gathering.hpp"
 #include "runtime/node/retention_runner.hpp"
 #include "runtime/read_models/projection_runner.hpp"
@@ -57,7 +56,7 @@ result<void> retention_runner::read_run_limit() {
                                                   {handler->interests()}, searched_bytes_max));
       *searched = pending.after;
       is_known = is_known && (pending.at || pending.after >= end);
-      if (pending.at.value_or(now) >= oldest || mutated("run-expires-before-reaction")) continue;
+      if (pending.at.value_or(now) >= oldest) continue;
       oldest = *pending.at;
       laggard = handler->name();
     }

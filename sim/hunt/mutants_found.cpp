@@ -96,8 +96,6 @@ std::vector<mutant> regression_mutants() {
       {"long-run-keeps-early-records", "The records that a run wrote before the previous horizon stay.",
        "bounded_disk"},
       {"parked-run-expires", "A parked run expires like a finished one.", "last_state_is_the_log"},
-      {"run-expires-before-reaction", "A run expires although the reaction that started it will repeat the start.",
-       "log_sound"},
       // Bugs of workflows, which no built-in domain has.
       {"call-id-without-iteration", "A workflow that continues reuses the command ids of its first iteration.",
        "expected"},

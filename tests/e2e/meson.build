@@ -10,7 +10,7 @@ debian_python = find_program('/usr/bin/python3')  # it has Debian's libraries, w
 bare_tests = ['ca_test', 'caf_gateway_test', 'changed_rules_test', 'cluster_restart_test', 'cluster_test', 'door_test', 'health_test', 'http_test',
   'lua_modules_test', 'lua_tests_test', 'lua_views_test',
   'listeners_test', 'lua_workflow_test', 'members_test', 'metrics_test', 'node_test', 'people_test', 'read_models_test', 'region_test', 'repl_test',
-  'retention_test', 'runs_test', 's3_backup_test', 'saga_faults_test', 'saga_signals_test', 'schedules_test', 'services_test', 'tls_test',
+  'retention_test', 'run_expiry_test', 'runs_test', 's3_backup_test', 'saga_faults_test', 'saga_signals_test', 'schedules_test', 'services_test', 'tls_test',
   'trace_context_test', 'trace_propagation_test', 'lua_access_test', 'optional_fields_test',
   'upcasting_and_deletion_test', 'vault_test', 'websocket_test']
 # What some runs leave out: what only measures, what has one thread, what takes minutes to do the same many times, and what looks at answers alone, on ways

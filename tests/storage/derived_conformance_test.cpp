@@ -1,5 +1,6 @@
 // What a derived store promises, whatever it is made of.
 // covers: storage/memory_derived.cpp storage/replay.cpp storage/rocks/state_places.cpp storage/rocks/waypoints.cpp
+// covers: storage/rocks/pruning.cpp
 #include <doctest/doctest.h>
 
 #include "storage/derived_store.hpp"
@@ -55,6 +56,70 @@ TEST_CASE_TEMPLATE("derived: where the log has an entity's state is known until 
   CHECK(state_of("b") == 0);
   REQUIRE(world.now.derived->flush());
   CHECK(state_of("a") == 4);
+}
+
+TEST_CASE_TEMPLATE("derived: pruning removes early waypoints, and entities without a later record", World, BV_WORLDS) {
+  World world;
+  REQUIRE(world.open());
+  auto& derived = *world.now.derived;
+  auto gone = change("gone", 64, 1, 0, 50), stays = change("stays", 64, 1), later = change("stays", 128, 2);
+  gone.taken = snapshot{64, log_index{1}, "state"};
+  mark_way(gone, 0);
+  mark_way(stays, 0);
+  mark_way(later, 64);
+  derived.apply(shard, log_index{2}, {gone, stays, later});
+  REQUIRE(derived.flush());
+  REQUIRE(derived.prune(shard, std::vector{cart("gone"), cart("stays")}, log_index{1}));
+  CHECK(ids(derived.scan(shard, "", 10)) == texts{"stays"});
+  CHECK(ids(derived.due(shard, {}, timestamp{100}, 10)).empty());
+  CHECK(derived.waypoint_at(shard, cart("gone"), 1).value() == log_index{});
+  CHECK(derived.waypoint_at(shard, cart("stays"), 1).value() == log_index{2});
+  derived.apply(shard, log_index{3}, {change("gone", 70, 3)});
+  CHECK_FALSE(derived.find(shard, cart("gone")).value()->newest_snapshot);
+}
+
+TEST_CASE_TEMPLATE("derived: a new run inherits nothing from an expired one with its ID", World, BV_WORLDS) {
+  World world;
+  REQUIRE(world.open());
+  auto& derived = *world.now.derived;
+  const auto run = entity_key::trusted("default", "saga", "r");
+  auto expired = change("r", 64, 1, 0, 50), first = change("r", 1, 2);
+  expired.entity = first.entity = run;
+  expired.taken = snapshot{64, log_index{1}, "state"};
+  mark_way(expired, 0);
+  first.is_first = true;
+  derived.apply(shard, log_index{1}, {expired});
+  REQUIRE(derived.flush());
+  derived.apply(shard, log_index{2}, {first});
+  for (const bool is_written : {false, true}) {
+    if (is_written) REQUIRE(derived.flush());
+    CHECK_FALSE(derived.find(shard, run).value()->newest_snapshot);
+    CHECK(derived.waypoint_at(shard, run, 1).value() == log_index{});
+    CHECK(ids(derived.due(shard, {}, timestamp{100}, 10)).empty());
+  }
+}
+
+TEST_CASE_TEMPLATE("derived: a timer goes although another node has moved it without a record", World, BV_WORLDS) {
+  World world;
+  REQUIRE(world.open());
+  auto& derived = *world.now.derived;
+  derived.apply(shard, log_index{1}, {change("a", 1, 1, 0, 10)});
+  REQUIRE(derived.flush());
+  derived.apply(shard, log_index{2}, {change("a", 2, 2, 20, 30)});
+  REQUIRE(derived.flush());
+  CHECK(ids(derived.due(shard, {}, timestamp{100}, 10)) == texts{"30:a"});
+}
+
+TEST_CASE_TEMPLATE("derived: a snapshot is replaced only while it is the newest", World, BV_WORLDS) {
+  World world;
+  REQUIRE(world.open());
+  auto& derived = *world.now.derived;
+  auto update = change("a", 2, 2);
+  update.taken = snapshot{2, log_index{2}, "with keys"};
+  derived.apply(shard, log_index{2}, {update});
+  REQUIRE(derived.replace_snapshot(shard, cart("a"), {2, log_index{2}, "without"}));
+  REQUIRE(derived.replace_snapshot(shard, cart("a"), {1, log_index{1}, "older"}));
+  CHECK(derived.find(shard, cart("a")).value()->newest_snapshot->data == "without");
 }
 
 TEST_CASE_TEMPLATE("derived: the nearest waypoint is found, written or not, and no other entity's", World, BV_WORLDS) {

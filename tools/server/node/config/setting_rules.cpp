@@ -96,6 +96,9 @@ std::vector<effect_rule> effect_rules() {
       {{"node", "sample_data"}, lacks_sample_data, "no application in [node] apps has sample data"},
       {{"http", "hsts_s"}, when_default("certificate", "tls"), "[tls] has no certificate"},
       {{"tls", "*"}, lacks_tls_port, "every client port is disabled or has insecure = true"},
+      {{"runtime", "remember_for_hours"},
+       [](const setting_index& settings, const std::string& table) { return settings.is_set(table, "remember_for_s"); },
+       "remember_for_s is set"},
       {{"ingestion", "profiles"}, when_off("mqtt"), "[mqtt] enabled is false"},
 
       {{"cluster", "* -seeds -shards -replicas"},

@@ -36,6 +36,7 @@ TEST_CASE("ignored settings: each rule reports a key with its place and reason")
       {"[node] sample_data", "node = {apps = ['chat'], sample_data = true}"},
       {"[http] hsts_s", "http.hsts_s = 1"},
       {"[tls] key", "http.enabled = false\nrpc.insecure = true\ntls = {certificate = 'c', key = 'k'}"},
+      {"[runtime] remember_for_hours", "runtime = {remember_for_hours = 48, remember_for_s = 5}"},
       {"[ingestion] profiles", "ingestion.profiles = ['tasmota']"},
       {"[cluster] listen", "cluster.listen = 'a:1'"},
       {"[region] writes", "region.writes = 'reject'"},

@@ -20,7 +20,7 @@ runtime_sources = files(
   'inspection/inspector.cpp', 'inspection/past.cpp', 'inspection/trace_search.cpp',
   'log/event_kinds.cpp', 'log/event_log.cpp', 'log/event_window.cpp', 'log/log_thread.cpp',
   'log/recent_batches.cpp', 'log/retention.cpp', 'node/retention_pass.cpp',
-  'node/retention_runner_expiry.cpp', 'stored_data/expiry_pass.cpp', 'stored_data/key_expiry.cpp',
+  'node/expiry/retention_runner_expiry.cpp', 'stored_data/expiry_pass.cpp', 'stored_data/key_expiry.cpp',
   'stored_data/erasure_pass.cpp', 'stored_data/upcasting_log.cpp',
   'log/deployments.cpp', 'log/served_projection.cpp', 'log/subscription_runner.cpp',
   'mirror/cut_applier.cpp', 'mirror/log_mirror.cpp', 'mirror/log_mirror_worker.cpp', 'mirror/log_roles.cpp',

@@ -29,7 +29,7 @@ class shard;
 ///     next place → size → (if led here) states → drop → … → space given back → rest
 ///
 /// Deleted entities are one more place in each shard. A round that has erased some ends by rewriting the store's files.
-/// Idempotency keys and finished saga runs have places of their own (retention_runner_expiry.cpp).
+/// Idempotency keys and finished saga runs have places of their own (expiry/retention_runner_expiry.cpp).
 ///
 /// What touches the disk runs on `background`, an actor that takes
 /// background_work. Runs on CAF's scheduler; takes run_action.

@@ -8,6 +8,7 @@ what happens in a run on purpose, refresh them:
 # covers: actors/devices/sim/*.cpp
 # covers: tools/connector_sim/*.cpp
 # covers: sim/hunt/deferred_termination.cpp
+# covers: sim/world/growth/key_spaces.cpp
 import json
 import os
 import signal

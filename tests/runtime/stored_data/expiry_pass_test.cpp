@@ -1,4 +1,4 @@
-// covers: runtime/node/retention_runner_expiry.cpp runtime/stored_data/key_expiry.cpp
+// covers: runtime/node/expiry/retention_runner_expiry.cpp runtime/stored_data/key_expiry.cpp
 #include <doctest/doctest.h>
 
 #include <map>

@@ -267,7 +267,7 @@ result<void> node::parts::spawn_followers() {
       store, log, time, mailer.shards, recoverers.back(), options.handlers, links ? &links->features() : nullptr,
       options.notes, options.retention, erasable, ways, std::move(holders), std::move(read_models), options.bounds,
       run_type == types.end() ? nullptr : run_type->second.get(), std::move(run_read_models),
-      [this] { return !options.supervisor || options.supervisor->allows_deletion(); }}));
+      [this] { return !options.supervisor || options.supervisor->allows_deletion(); }, &upcast_log}));
   follow_runners runners;
   for (const auto& [name, runner] : projection_runners)
     if (!known.by_name.at(name)->status().remote) runners.all.push_back(runner);

@@ -58,6 +58,7 @@ class retention_runner final : public mailed_actor {
     const aggregate_type* run_type;           ///< that of saga runs; null if the node has none
     std::vector<caf::actor> run_read_models;  ///< the runners of those that follow it
     std::function<bool()> clock_allows_deletion = [] { return true; };
+    event_log* subscribed_log = &log;  ///< as the handlers read it
   };
 
   retention_runner(caf::actor_config& config, environment around);

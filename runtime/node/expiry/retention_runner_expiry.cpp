@@ -52,7 +52,7 @@ result<void> retention_runner::read_run_limit() {
     for (storage::shard_id shard{0}; shard.value < shard_count_; shard = shard.next(), ++searched) {
       BV_ASSIGN(const auto cursor, around_.store.log->read_cursor(handler->name(), shard));
       const auto end = around_.log.end(shard);
-      BV_ASSIGN(const auto pending, find_selected(around_.log, shard, std::max(cursor, *searched),
+      BV_ASSIGN(const auto pending, find_selected(*around_.subscribed_log, shard, std::max(cursor, *searched),
                                                   {handler->interests()}, searched_bytes_max));
       *searched = pending.after;
       is_known = is_known && (pending.at || pending.after >= end);

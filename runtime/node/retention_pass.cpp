@@ -8,12 +8,18 @@
 #include "runtime/stored_data/key_expiry.hpp"
 #include "runtime/stored_data/log_pages.hpp"
 #include "storage/batch.hpp"
+#include "storage/coding.hpp"
 #include "storage/log_rules.hpp"
 
 namespace bv::runtime {
 namespace {
 
 using storage::log_index;
+
+/// See shard::record_state().
+log_index earlier_state_of(const storage::record_view& record) {
+  return log_index{record.state.empty() || record.reply.empty() ? 0 : storage::decoder(record.reply).varint()};
+}
 
 std::string cursor_name_of(const retention_rule& rule) {
   return rule.name.empty() ? rule.type : rule.type + "/" + rule.name;
@@ -105,6 +111,7 @@ result<retention_pass::found> retention_pass::measure() {
 result<std::vector<storage::log_entry>> retention_pass::next_page(log_index after) {
   auto& log = *around_.store.log;
   states_.clear();
+  links_.clear();
   const auto bounds = log.bounds(around_.shard);
   const auto from = std::max(after.next(), bounds.first);
   std::vector<storage::log_entry> page;
@@ -199,18 +206,28 @@ result<bool> retention_pass::settled(log_index state) {
   return false;
 }
 
-/// Whether the entity's record before this one is a state that was current when the cursor passed it.
-result<bool> retention_pass::follows_passed_state(const storage::record_view& record, log_index cursor) const {
-  if (record.previous.value == 0 || record.previous > cursor || mutated("passed-state-kept")) return false;
-  BV_ASSIGN(const auto page,
-            read_page(*around_.store.log, around_.shard, log_index{record.previous.value - 1}, record.previous, 1));
-  bool found = false;
+result<std::optional<log_index>> retention_pass::link_of_state(log_index index, bytes_view entity) {
+  const auto [known, is_new] = links_.try_emplace({index, bytes(entity)});
+  if (!is_new) return known->second;
+  BV_ASSIGN(const auto page, read_page(*around_.store.log, around_.shard, log_index{index.value - 1}, index, 1));
+  auto& link = known->second;
   for (const auto& batch : page)
-    BV_TRY(visit_batch_records(batch.data, [&](const auto& earlier, const auto&) -> result<void> {
-      found = found || (earlier.entity == record.entity && !earlier.state.empty());
+    BV_TRY(visit_batch_records(batch.data, [&](const auto& record, const auto&) -> result<void> {
+      if (record.entity == entity && !record.state.empty()) link = earlier_state_of(record);
       return {};
     }));
-  return found;
+  return link;
+}
+
+/// Of many entities in constant use, some always have a young state. Waiting for it would stop the cursor for good.
+result<log_index> retention_pass::settled_state_after(const storage::record_view& record, log_index index) {
+  BV_ASSIGN(const auto newest, state_of(record));
+  BV_ASSIGN(const bool is_settled, settled(newest));
+  if (is_settled) return newest;
+  BV_ASSIGN(const auto link, link_of_state(newest, record.entity));
+  if (!link || *link <= index || mutated("retention-waits-for-newest-state")) return log_index{};
+  BV_ASSIGN(const bool link_is_settled, settled(*link));
+  return link_is_settled ? *link : log_index{};
 }
 
 result<bool> retention_pass::prepare_drop(const storage::log_entry& batch, log_index cursor, drop_work& work) {
@@ -219,12 +236,17 @@ result<bool> retention_pass::prepare_drop(const storage::log_entry& batch, log_i
   BV_TRY(each_record(batch.data, [&](const auto& record, auto events) -> result<bool> {
     if (!states.contains(record.entity)) {
       BV_ASSIGN(const auto stands, standing_of(record, batch.index));
-      BV_ASSIGN(const bool frees_state, stands == standing::needs_state ? false : follows_passed_state(record, cursor));
-      if (stands == standing::is_current_state && !frees_state) return true;
-      BV_ASSIGN(const auto state, state_of(record));
-      BV_ASSIGN(ready, stands == standing::needs_state ? false : settled(state));
+      // The state before this one stayed if it was current when the cursor passed it.
+      const auto earlier = earlier_state_of(record);
+      const bool is_passed = earlier.value > 0 && earlier <= cursor && !mutated("passed-state-kept");
+      BV_ASSIGN(const auto passed_state,
+                is_passed ? link_of_state(earlier, record.entity) : std::optional<log_index>{});
+      if (stands == standing::is_current_state && !passed_state) return true;
+      BV_ASSIGN(const auto state,
+                stands == standing::needs_state ? log_index{} : settled_state_after(record, batch.index));
+      ready = state.value > 0;
       if (!ready) return false;
-      if (frees_state) work.batches[record.previous].emplace(record.entity, state);
+      if (passed_state) work.batches[earlier].emplace(record.entity, state);
       if (stands == standing::is_current_state) return true;
       states.emplace(record.entity, state);
     }

@@ -4,6 +4,7 @@
 #include <deque>
 #include <functional>
 #include <map>
+#include <optional>
 #include <set>
 #include <span>
 #include <vector>
@@ -59,6 +60,8 @@ class retention_pass {
   result<found> measure();
   /// Names entities that have expired records, and no later state.
   result<found> look_for_states();
+  /// The batch of the newest state of an entity that the last look has named; 0 if it has none.
+  [[nodiscard]] storage::log_index newest_state(const entity_key& entity) const { return states_.at(entity.text()); }
   /// Drops records from the next page.
   result<found> drop();
 
@@ -84,7 +87,10 @@ class retention_pass {
   result<standing> standing_of(const storage::record_view& record, storage::log_index index);
   result<timestamp> written_at(storage::log_index index);
   result<bool> settled(storage::log_index state);
-  result<bool> follows_passed_state(const storage::record_view& record, storage::log_index cursor) const;
+  /// The entity's state record in that batch links to its state before; 0 if not. Nothing if there is no such record.
+  result<std::optional<storage::log_index>> link_of_state(storage::log_index index, bytes_view entity);
+  /// The batch of a settled state that is later than `index`; 0 if there is none yet.
+  result<storage::log_index> settled_state_after(const storage::record_view& record, storage::log_index index);
   /// Adds what has to go with the batch's records to `work`. False if the batch has to wait.
   result<bool> prepare_drop(const storage::log_entry& batch, storage::log_index cursor, drop_work& work);
   result<void> prune_waypoints(const replacements& states, storage::log_index through) const;
@@ -98,6 +104,7 @@ class retention_pass {
   bool must_flush_ = false;       ///< a state is old enough, but a crash could lose its position
   std::map<bytes, storage::log_index, std::less<>> states_;  ///< by entity, for the current page
   std::map<storage::log_index, timestamp> state_times_;
+  std::map<std::pair<storage::log_index, bytes>, std::optional<storage::log_index>> links_;  ///< of this page
   std::set<entity_key> requested_;  ///< the states that the last look asked for
 };
 

@@ -194,7 +194,8 @@ void retention_runner::on_states(const retention_step& seen) {
   const auto done = [all](result<void> one) { all->done(std::move(one)); };
   for (const auto& who : seen.without_state)
     send_to_shard(
-        [who, done, first = places_[at_].rule.before_state](shard& target) { target.record_state(who, done, first); });
+        [who, done, earlier = erasure_ ? storage::log_index{} : pass_->newest_state(who),
+         first = places_[at_].rule.before_state](shard& target) { target.record_state(who, done, first, earlier); });
 }
 
 void retention_runner::send_to_shard(std::function<void(shard&)> task_of_shard) {

@@ -151,7 +151,9 @@ class shard {
   /// Writes the entity's whole state into the log, so that its records
   /// before may be dropped. `done` hears that it is on its way, or why not.
   /// `first`, if not empty, is a command that is executed directly before; its rejection is the outcome.
-  void record_state(const entity_key& who, std::function<void(result<void>)> done, bytes first = {});
+  /// `earlier_state`, the batch of the state that this one replaces, is stored as the record's `reply`.
+  void record_state(const entity_key& who, std::function<void(result<void>)> done, bytes first = {},
+                    storage::log_index earlier_state = {});
   /// Writes a record that changes nothing, so that the entity lies after the next horizon (storage/expiry.hpp).
   void keep_alive(const entity_key& who, std::function<void(result<void>)> done);
   /// Writes the horizon. Every saga run without a record after `index` must be one that may expire.
@@ -239,7 +241,7 @@ class shard {
   /// A record that changes nothing.
   [[nodiscard]] storage::record_view bare_record(const entity& who) const;
   result<void> execute_own(entity& who, bytes command);
-  void write_state(entity& who);
+  void write_state(entity& who, storage::log_index earlier_state);
   [[nodiscard]] result<void> check_writable() const;
   result<void> load_horizon();
   [[nodiscard]] bool has_expired(const entity_key& who, storage::log_index last) const;

@@ -4,6 +4,7 @@
 
 #include "base/mutation.hpp"
 #include "runtime/shards/shard.hpp"
+#include "storage/coding.hpp"
 #include "storage/expiry.hpp"
 
 namespace bv::runtime {
@@ -13,17 +14,19 @@ result<void> shard::check_writable() const {
   return failure(error_kind::unavailable, "not_leader", "this node is not currently serving the shard");
 }
 
-void shard::record_state(const entity_key& who, std::function<void(result<void>)> done, bytes first) {
+void shard::record_state(const entity_key& who, std::function<void(result<void>)> done, bytes first,
+                         storage::log_index earlier_state) {
   if (!serving()) return done(check_writable());
-  with_entity(who, [this, done = std::move(done), first = std::move(first)](const result<entity*>& loaded) {
-    if (!loaded) return done(failure(loaded.error()));
-    if (failed_) return done(failure(*failed_));
-    if (fenced_) return done(failure(*fenced_));
-    if (!first.empty() && !(*loaded)->deleted && !mutated("state-written-without-command"))
-      if (auto executed = execute_own(**loaded, first); !executed) return done(std::move(executed));
-    write_state(**loaded);
-    done({});
-  });
+  with_entity(who,
+              [this, done = std::move(done), first = std::move(first), earlier_state](const result<entity*>& loaded) {
+                if (!loaded) return done(failure(loaded.error()));
+                if (failed_) return done(failure(*failed_));
+                if (fenced_) return done(failure(*fenced_));
+                if (!first.empty() && !(*loaded)->deleted && !mutated("state-written-without-command"))
+                  if (auto executed = execute_own(**loaded, first); !executed) return done(std::move(executed));
+                write_state(**loaded, earlier_state);
+                done({});
+              });
 }
 
 /// Executes a command of the node itself, which has no ID and no response.
@@ -51,7 +54,7 @@ result<void> shard::execute_own(entity& who, bytes command) {
   return {};
 }
 
-void shard::write_state(entity& who) {
+void shard::write_state(entity& who, storage::log_index earlier_state) {
   if (who.last.value == 0) return;  // it has no records
   // Whoever reads back from the log's end stops at a batch whose first record of the entity is its state.
   if (pipeline_.holds(who)) seal();
@@ -60,6 +63,9 @@ void shard::write_state(entity& who) {
   const auto state = encode_snapshot(who);
   auto entry = bare_record(who);
   entry.state = state;
+  bytes link;
+  if (earlier_state.value > 0) storage::put_varint(link, earlier_state.value);
+  entry.reply = link;
   pipeline_.add(who, entry, {});
   take_snapshot(who, now);
   seal_when_idle();

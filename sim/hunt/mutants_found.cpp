@@ -89,6 +89,8 @@ std::vector<mutant> regression_mutants() {
       {"retry-span-dropped", "A saga's retry has no span if the clock is set back during it.", "traces_connected"},
       // Bugs of retention.
       {"passed-state-kept", "A state record that the drop cursor has passed is never dropped.", "bounded_disk"},
+      {"retention-waits-for-newest-state",
+       "Records wait for an entity's newest state although an older one replaces them.", "bounded_disk"},
       {"dropped-records-keep-waypoints", "The waypoints of dropped records stay.", "bounded_disk"},
       {"moved-timer-kept", "A follower keeps a timer that the leader has moved without a record.", "bounded_disk"},
       {"expired-run-keeps-row", "An expired run stays in the list of sagas.", "bounded_disk"},

@@ -42,7 +42,7 @@ class run_expiry_test(unittest.TestCase):
         return node
 
     def start_run(self, node, saga, business_id):
-        answer = node.request("POST", f"/api/bv/sagas/{saga}-{business_id}/start", {"definition": saga})
+        answer = node.request("POST", f"/api/bv/sagas/{saga}-{business_id}/start", {"definition": saga}, "boss")
         self.assertTrue(answer.ok, answer.body)
 
     def listed(self, node):
@@ -84,7 +84,7 @@ class run_expiry_test(unittest.TestCase):
         node.stop()
         shutil.rmtree(node.folder / "data" / "derived")
         self.check_only_unfinished_runs(node.start(), count)
-        self.assertTrue(node.request("POST", "/api/sagas/waiter-w/signals/go", {}).ok)
+        self.assertTrue(node.request("POST", "/api/sagas/waiter-w/signals/go", {}, "boss").ok)
         eventually("the parent and its child expire", lambda: self.listed(node) == {"faulty-f": "parked"})
         self.assertNotIn("erased from the data directory", node.log)
 

@@ -10,7 +10,8 @@ aggregate("source", {
     return {"ticked", at = context.now}
   end,
   evolve = function(state, event)
-    state.left, state.due = event.ticks or state.left - 1, event.at + seconds(1) // 5
+    state.left = event[1] == "started" and event.ticks or state.left - 1
+    state.due = event.at + seconds(0.2)
   end,
   wake_up = function(state) if state.left > 0 then return state.due, {"tick"} end end,
 })

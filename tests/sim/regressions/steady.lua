@@ -1,6 +1,6 @@
 -- A steady load on a fixed set of entities. A source ticks five times a second, and each tick starts a workflow with a
--- child. Every fifth workflow outlasts the retention period. A basket is idle for eight seconds between two additions,
--- each of which puts its timer off.
+-- child. Every fifth workflow outlasts the retention period. Most baskets get an item every eight seconds, which puts
+-- their timer off. The rare ones are idle for so long that retention passes their state.
 aggregate("source", {
   state = {left = "integer", due = "instant"},
   commands = {start = {ticks = {"integer", min = 1, max = 5000}}, tick = {timer = true}},
@@ -38,7 +38,9 @@ saga("job", {
     run:set_attributes({kind = "job"})
     run:call(to_saga("part", run.id, {}))
     run:call(to("basket", "b" .. input.number % 40, {"add"}))
-    if input.number % 5 == 0 then run:sleep(seconds(8)) end
+    if input.number % 5 ~= 0 then return end
+    run:call(to("basket", "rare" .. input.number % 80, {"add"}))
+    run:sleep(seconds(8))
   end,
 })
 

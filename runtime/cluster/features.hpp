@@ -24,6 +24,7 @@ enum class feature : std::uint8_t {
   deletion,         ///< an event can delete its entity, whose earlier records are then dropped
   replica_changes,  ///< the membership has the event `replicasChanged`
   log_ranges,       ///< data format 2: the log has range records, and is stored in compressed blocks
+  run_expiry,       ///< saga runs before a shard's horizon do not exist (storage/expiry.hpp)
 };
 
 /// The level from which on it is understood. Levels ascend and are never taken back.

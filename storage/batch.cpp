@@ -10,7 +10,7 @@
 
 #include "base/assert.hpp"
 #include "storage/coding.hpp"
-#include "storage/compaction/batch_layout.hpp"
+#include "storage/batch_layout.hpp"
 
 namespace bv::storage::layout {
 namespace {

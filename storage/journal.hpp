@@ -120,7 +120,7 @@ class journal {
   virtual result<void> repair(shard_id shard, std::vector<log_entry> batches, log_index last) = 0;
 
   /// Puts batches into their places that say the same with less, as drop_records() makes
-  /// them. Only of what is committed, for that is never truncated. Appends may be in flight.
+  /// them. Only of what is committed, for that is never truncated. Appends may be in flight. Range records are ignored.
   /// Durable when it returns, all or nothing; what was appended before is durable then too.
   virtual result<void> replace(shard_id shard, std::vector<log_entry> batches) = 0;
   /// Switches to data format 2, once every node that may receive this log can read it. From then on the log is

@@ -176,6 +176,9 @@ result<retention_step> erasure_pass::search_window() {
   for (auto next = searched_from_; next < until;) {
     BV_ASSIGN(const auto page, log.read(around_.shard, next, window_read_bytes));
     if (page.empty()) return storage::missing_batch(around_.shard, next);
+    // A range record can span many windows.
+    BV_ASSIGN(const auto oldest, storage::batch_reader::open(page.front().data));
+    if (next == searched_from_) searched_from_ = std::max(oldest.first_index(), first);
     for (const auto& batch : page) {
       if (batch.index >= until) break;
       bool affected = false;

@@ -10,6 +10,7 @@
 #include "runtime/shards/rule_revisions.hpp"
 #include "storage/backup/epoch.hpp"
 #include "storage/batch.hpp"
+#include "storage/compaction/ranges.hpp"
 #include "storage/digest/same_batch.hpp"
 #include "storage/expiry.hpp"
 
@@ -117,10 +118,7 @@ std::optional<std::vector<std::string>> texts_of(bytes_view data) {
 }  // namespace
 
 bool says_less(bytes_view less, bytes_view whole) {
-  const auto is_range = [](bytes_view data) {
-    return storage::batch_reader::open(data).map(&storage::batch_reader::is_range).value_or(false);
-  };
-  if (is_range(less) || is_range(whole)) return storage::is_same_batch(less, whole).value_or(false);
+  if (storage::is_range_record(less) || storage::is_range_record(whole)) return storage::is_same_batch(less, whole).value_or(false);
   const auto left = texts_of(less), all = texts_of(whole);
   if (!left || !all || left->front() != all->front()) return false;
   auto at = all->begin();

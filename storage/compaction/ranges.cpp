@@ -8,7 +8,7 @@
 #include "base/assert.hpp"
 #include "base/mutation.hpp"
 #include "storage/coding.hpp"
-#include "storage/compaction/batch_layout.hpp"
+#include "storage/batch_layout.hpp"
 #include "storage/digest/log_digest.hpp"
 
 namespace bv::storage {
@@ -105,6 +105,8 @@ bool is_expired(bytes_view data) {
     if (!*more || !record.dropped) return !*more;
   return false;
 }
+
+bool is_range_record(bytes_view data) { return batch_reader::open(data).map(&batch_reader::is_range).value_or(false); }
 
 bool can_append(log_index last, log_index index, bytes_view data) {
   if (index == last.next()) return true;

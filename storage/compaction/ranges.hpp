@@ -18,6 +18,8 @@ namespace bv::storage {
 /// Whether `data` is a range record, or a batch whose records have all been dropped.
 bool is_expired(bytes_view data);
 
+bool is_range_record(bytes_view data);
+
 /// Whether `data` is sealed for `index`, and can be appended to a log that ends at `last`.
 bool can_append(log_index last, log_index index, bytes_view data);
 

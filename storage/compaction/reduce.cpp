@@ -1,7 +1,7 @@
 // Removes expired records from a batch.
 #include <algorithm>
 
-#include "storage/compaction/batch_layout.hpp"
+#include "storage/batch_layout.hpp"
 
 namespace bv::storage {
 namespace {

@@ -8,7 +8,7 @@
 
 #include <memory>
 
-#include "storage/compaction/batch_layout.hpp"
+#include "storage/batch_layout.hpp"
 #include "storage/rocks/memtable/memtable.hpp"
 
 namespace bv::storage {

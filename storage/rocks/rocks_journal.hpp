@@ -13,7 +13,7 @@
 #include <utility>
 #include <vector>
 
-#include "storage/rocks/blocks/compactor.hpp"
+#include "storage/rocks/compactor.hpp"
 #include "storage/rocks/files/folder_lock.hpp"
 #include "storage/rocks/log_db.hpp"
 

@@ -1,5 +1,5 @@
 // What a derived store promises, whatever it is made of.
-// covers: storage/memory_derived.cpp storage/replay.cpp storage/rocks/state_places.cpp storage/rocks/waypoints.cpp
+// covers: storage/memory/memory_derived.cpp storage/replay.cpp storage/rocks/state_places.cpp storage/rocks/waypoints.cpp
 // covers: storage/rocks/pruning.cpp
 #include <doctest/doctest.h>
 

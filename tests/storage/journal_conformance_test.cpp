@@ -1,5 +1,5 @@
 // What a journal promises, whatever it is made of.
-// covers: storage/history.cpp storage/memory_journal.cpp
+// covers: storage/history.cpp storage/memory/memory_journal.cpp
 #include <doctest/doctest.h>
 
 #include <algorithm>

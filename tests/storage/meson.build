@@ -6,8 +6,8 @@ unit_tests += {'storage': {'program': 'storage', 'suite': 'storage', 'timeout': 
     'journal_conformance_test.cpp', 'memory_store_test.cpp', 'table_conformance_test.cpp', 'backup/causes_test.cpp',
     'backup/cursors_test.cpp', 'backup/epoch_test.cpp', 'backup/back_up_test.cpp', 'backup/parts_test.cpp', 'backup/restore_test.cpp',
     'backup/restore_point_test.cpp', 'archive/chain_test.cpp', 'cursors/history_thinner_test.cpp',
-    'backup/verify_test.cpp', 'rocks/background_watch_test.cpp', 'rocks/crash_test.cpp', 'rocks/log_db_test.cpp',
+    'backup/dropped_records_test.cpp', 'backup/verify_test.cpp', 'rocks/background_watch_test.cpp', 'rocks/crash_test.cpp', 'rocks/log_db_test.cpp',
     'rocks/rocks_journal_inline_test.cpp', 'rocks/rocks_journal_test.cpp', 'rocks/rocks_store_test.cpp',
-    'compaction/block_test.cpp', 'compaction/ranges_test.cpp', 'rocks/blocks/compactor_test.cpp',
+    'compaction/block_test.cpp', 'compaction/ranges_test.cpp', 'rocks/compactor_test.cpp',
     'directory/opening_rules_test.cpp', 'usage/log_sample_test.cpp', 'rocks/files/inventory_test.cpp',
     'rocks/memtable/memtable_test.cpp', 'rocks/files/crc32c_test.cpp', 'rocks/files/rewrite_test.cpp', 'rocks/files/wal_test.cpp')}}

@@ -1,6 +1,6 @@
-// covers: storage/rocks/log_db_write.cpp
+// covers: storage/rocks/log/log_db_write.cpp
 // Damage outside the write-ahead log: gaps, blobs, tables, missing files.
-// covers: storage/rocks/log_db_corruption.cpp storage/rocks/files/data_folder.cpp
+// covers: storage/rocks/log/log_db_corruption.cpp storage/rocks/files/data_folder.cpp
 #include "storage/rocks/log_db.hpp"
 
 #include "storage/rocks/log_keys.hpp"

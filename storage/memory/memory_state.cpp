@@ -1,4 +1,4 @@
-#include "storage/memory_state.hpp"
+#include "storage/memory/memory_state.hpp"
 
 #include "base/assert.hpp"
 #include "storage/batch.hpp"

@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "storage/compaction/batch_layout.hpp"
+#include "storage/batch_layout.hpp"
 #include "storage/compaction/ranges.hpp"
 #include "storage/data_format.hpp"
 #include "storage/digest/log_digest.hpp"

@@ -1,5 +1,5 @@
 #include "base/threads/memory_only_reads.hpp"
-#include "storage/memory_state.hpp"
+#include "storage/memory/memory_state.hpp"
 
 namespace bv::storage {
 namespace {

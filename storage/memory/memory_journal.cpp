@@ -2,7 +2,7 @@
 #include "storage/batch.hpp"
 #include "storage/compaction/ranges.hpp"
 #include "storage/log_rules.hpp"
-#include "storage/memory_state.hpp"
+#include "storage/memory/memory_state.hpp"
 
 namespace bv::storage {
 namespace {
@@ -125,7 +125,7 @@ class memory_journal final : public journal {
     auto& log = state_->logs.at(shard.value);
     for (auto& one : batches) {
       BV_ASSERT(one.index <= log.bounds.last, "a batch is replaced that is not there");
-      if (one.index >= log.bounds.first) splice(log, one.index, one.index, {&one, 1});
+      if (one.index >= log.bounds.first && !is_range_record(one.data)) splice(log, one.index, one.index, {&one, 1});
       if (merge_through_.contains(shard)) merge_through_[shard] = std::max(merge_through_[shard], one.index);
     }
     merge(shard);

@@ -1,5 +1,5 @@
-// covers: storage/rocks/blocks/log_db_blocks.cpp storage/rocks/blocks/log_db_rewrite.cpp
-#include "storage/rocks/blocks/compactor.hpp"
+// covers: storage/rocks/log/log_db_blocks.cpp storage/rocks/log/log_db_rewrite.cpp
+#include "storage/rocks/compactor.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,6 +1,6 @@
 #include "base/mutation.hpp"
 #include "storage/expiry.hpp"
-#include "storage/memory_state.hpp"
+#include "storage/memory/memory_state.hpp"
 
 namespace bv::storage {
 namespace {

@@ -59,7 +59,7 @@ void shard::write_state(entity& who, storage::log_index earlier_state) {
   // Whoever reads back from the log's end stops at a batch whose first record of the entity is its state.
   if (pipeline_.holds(who)) seal();
   const auto now = around_.time.now();
-  who.remembered.forget_before(now - around_.bounds.remember_for);  // as its next command would do
+  who.remembered.forget_before(keys_expired_before_);  // not by the clock: calls are repeated after an outage
   const auto state = encode_snapshot(who);
   auto entry = bare_record(who);
   entry.state = state;

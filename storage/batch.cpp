@@ -9,8 +9,8 @@
 #include <utility>
 
 #include "base/assert.hpp"
-#include "storage/coding.hpp"
 #include "storage/batch_layout.hpp"
+#include "storage/coding.hpp"
 
 namespace bv::storage::layout {
 namespace {

@@ -118,7 +118,8 @@ std::optional<std::vector<std::string>> texts_of(bytes_view data) {
 }  // namespace
 
 bool says_less(bytes_view less, bytes_view whole) {
-  if (storage::is_range_record(less) || storage::is_range_record(whole)) return storage::is_same_batch(less, whole).value_or(false);
+  if (storage::is_range_record(less) || storage::is_range_record(whole))
+    return storage::is_same_batch(less, whole).value_or(false);
   const auto left = texts_of(less), all = texts_of(whole);
   if (!left || !all || left->front() != all->front()) return false;
   auto at = all->begin();

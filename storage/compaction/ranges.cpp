@@ -7,8 +7,8 @@
 
 #include "base/assert.hpp"
 #include "base/mutation.hpp"
-#include "storage/coding.hpp"
 #include "storage/batch_layout.hpp"
+#include "storage/coding.hpp"
 #include "storage/digest/log_digest.hpp"
 
 namespace bv::storage {

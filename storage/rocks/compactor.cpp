@@ -78,7 +78,8 @@ result<log_compactor::step_result> log_compactor::step(shard_id shard, log_index
 result<void> log_compactor::replace(shard_id shard, std::vector<log_entry> batches) {
   const auto exclusive = exclude();
   const auto bounds = db_.bounds(shard);
-  std::erase_if(batches, [&](const log_entry& entry) { return entry.index < bounds.first || is_range_record(entry.data); });
+  std::erase_if(batches,
+                [&](const log_entry& entry) { return entry.index < bounds.first || is_range_record(entry.data); });
   std::ranges::sort(batches, {}, &log_entry::index);
   const auto last = batches.empty() ? log_index{} : batches.back().index;
   BV_ASSERT(last <= bounds.last, "a batch is replaced that is not there");

@@ -276,7 +276,8 @@ result<event_offset> log_db::read_cursor(std::string_view subscription, shard_id
 }
 
 result<std::vector<stored_cursor>> log_db::cursors(const std::function<bool(std::string_view)>& wanted,
-                                                   std::string_view skipped, const stored_cursor& after, std::size_t count_max) {
+                                                   std::string_view skipped, const stored_cursor& after,
+                                                   std::size_t count_max) {
   bounded_iterator at(*db_, meta_, meta_key('c', after.shard, after.subscription) + '\0', "d", walk_options());
   std::vector<stored_cursor> found;
   for (at.SeekToFirst(); at.Valid() && found.size() < count_max; at.Next()) {

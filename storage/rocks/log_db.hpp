@@ -55,7 +55,8 @@ class log_db {
   /// The first `count_max` after `after` whose name is wanted, or of all, by shard and name. Names that begin with
   /// `skipped` are not even read.
   result<std::vector<stored_cursor>> cursors(const std::function<bool(std::string_view)>& wanted = {},
-                                             std::string_view skipped = {}, const stored_cursor& after = {}, std::size_t count_max = SIZE_MAX);
+                                             std::string_view skipped = {}, const stored_cursor& after = {},
+                                             std::size_t count_max = SIZE_MAX);
   result<log_survey> survey(shard_id shard, log_index from, std::size_t size_bytes_max);
   /// `known` with its ends as they are on disk, or will be once `fresh` is: what can't be read makes them unsound.
   log_bounds ends_of(shard_id shard, log_bounds known, const std::vector<log_entry>& fresh);

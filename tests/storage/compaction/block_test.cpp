@@ -11,7 +11,8 @@ std::vector<log_entry> entries_with(const std::vector<std::string>& payloads) {
   std::vector<log_entry> entries;
   for (const auto& payload : payloads) {
     const log_index index{entries.size() + 1};
-    entries.push_back({index, make_batch(index, event_offset{index.value}, {{"default/cart/c", index.value, {}, {payload}}})});
+    entries.push_back(
+        {index, make_batch(index, event_offset{index.value}, {{"default/cart/c", index.value, {}, {payload}}})});
   }
   return entries;
 }

@@ -9,7 +9,7 @@
 #include "sim/checkers/invariant.hpp"
 #include "sim/checkers/read_events.hpp"
 #include "sim/checkers/saga_book.hpp"
-#include "sim/plan/scenario/retained_types.hpp"
+#include "sim/observe/retained_types.hpp"
 
 namespace bv::sim {
 namespace {

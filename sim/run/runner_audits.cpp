@@ -11,7 +11,7 @@
 #include "sim/checkers/invariant.hpp"
 #include "sim/checkers/saga_book.hpp"
 #include "sim/observe/breach.hpp"
-#include "sim/plan/scenario/retained_types.hpp"
+#include "sim/observe/retained_types.hpp"
 #include "sim/region/region_pair.hpp"
 #include "sim/run/read_model_audit.hpp"
 #include "sim/run/runner.hpp"

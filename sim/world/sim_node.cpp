@@ -7,7 +7,7 @@
 #include "base/mutation.hpp"
 #include "runtime/cluster/features.hpp"
 #include "runtime/replication/log_start.hpp"
-#include "sim/plan/scenario/retained_types.hpp"
+#include "sim/observe/retained_types.hpp"
 #include "sim/world/sim_node_process.hpp"
 
 namespace bv::sim {

@@ -97,7 +97,9 @@ std::vector<effect_rule> effect_rules() {
       {{"http", "hsts_s"}, when_default("certificate", "tls"), "[tls] has no certificate"},
       {{"tls", "*"}, lacks_tls_port, "every client port is disabled or has insecure = true"},
       {{"runtime", "remember_for_hours"},
-       [](const setting_index& settings, const std::string& table) { return settings.is_set(table, "remember_for_s"); },
+       [](const setting_index& settings, const std::string& table) {
+         return settings.given(table, "remember_for_s") != nullptr;
+       },
        "remember_for_s is set"},
       {{"ingestion", "profiles"}, when_off("mqtt"), "[mqtt] enabled is false"},
 
@@ -196,7 +198,7 @@ std::span<const sharing_rule> sharing_rules() {
       {{"retention", "*"}, sharing_scope::both_regions},
       {{"shop limits telemetry", "*"}, sharing_scope::both_regions},
       {{"stripe soap", "enabled shop"}, sharing_scope::both_regions},
-      {{"runtime", "remember_for_hours remember_for_s"}, sharing_scope::both_regions},
+      {{"runtime", "remember_for_hours"}, sharing_scope::both_regions},
       {{"sagas", "*"}, sharing_scope::both_regions},
       {{"auth", "mode"}, sharing_scope::both_regions},
       {{"auth", "operators"}},

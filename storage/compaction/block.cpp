@@ -19,7 +19,8 @@ namespace {
 
 constexpr std::uint32_t block_magic = 0x315a5642;  // "BVZ1"
 constexpr std::size_t block_checksum_end = sizeof block_magic + sizeof(std::uint64_t);
-constexpr int block_compression_level = 1;
+/// Level 1 also codes the bytes without a match. That saves little once the digits are in binary.
+constexpr int block_compression_level = -1;
 /// Shorter runs are mostly decimal numbers, which zstd matches better as text.
 constexpr std::size_t hex_run_min = 16;
 /// Larger blocks, which hold one very large batch, would displace many others.
@@ -129,6 +130,13 @@ bytes compress_block(std::span<const log_entry> entries, std::uint64_t digest) {
 }
 
 bool is_compressed_block(bytes_view stored) { return decoder(stored).fixed<std::uint32_t>() == block_magic; }
+
+std::optional<std::uint64_t> digest_of_block(bytes_view stored, std::size_t size_bytes_min) {
+  if (!is_compressed_block(stored) || !has_valid_checksum(stored)) return std::nullopt;
+  decoder head(stored.substr(block_checksum_end));
+  const auto digest = head.fixed<std::uint64_t>();
+  return head.fixed<std::uint64_t>() >= size_bytes_min ? std::optional(digest) : std::nullopt;
+}
 
 result<log_block> decompress_block(bytes_view stored) {
   thread_local const std::unique_ptr<ZSTD_DCtx, decltype(&ZSTD_freeDCtx)> context(ZSTD_createDCtx(), &ZSTD_freeDCtx);

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <span>
 #include <vector>
 
@@ -32,6 +33,9 @@ std::size_t size_of_entries(std::span<const log_entry> entries);
 bytes compress_block(std::span<const log_entry> entries, std::uint64_t digest);
 
 bool is_compressed_block(bytes_view stored);
+
+/// The digest of a compressed block that is intact, and has at least `size_bytes_min` of entries.
+std::optional<std::uint64_t> digest_of_block(bytes_view stored, std::size_t size_bytes_min);
 
 /// Verifies every entry. Errors as batch_reader's.
 result<log_block> decompress_block(bytes_view stored);

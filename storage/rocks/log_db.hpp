@@ -137,6 +137,7 @@ class log_db {
   /// The last index of the unreadable block or range record that begins at `index`.
   log_index end_of_corruption(shard_id shard, log_index index) const;
   result<std::uint64_t> digest_through(shard_id shard, block_ptr block) const;
+  result<std::uint64_t> extend_window(shard_id shard, window& changed, log_index planned) const;
   result<void> plan_window(log_edit& edit, window changed, log_index planned, log_index merge_through) const;
   result<void> load_compacted();
   void set_compacted(shard_id shard, log_index through);

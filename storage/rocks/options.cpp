@@ -93,7 +93,7 @@ rocksdb::ColumnFamilyOptions meta_family_options() {
   rocksdb::ColumnFamilyOptions options;
   use_own_memtable(options);
   options.write_buffer_size = 4 * mib;
-  options.compression = rocksdb::kNoCompression;
+  options.compression = rocksdb::kLZ4Compression;
   return options;
 }
 

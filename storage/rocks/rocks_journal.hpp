@@ -75,7 +75,7 @@ class rocks_journal final : public journal {
   struct queued_change {
     std::function<void(log_db&)> add;
     std::promise<result<void>> done;
-    bool sync = true;  ///< also with durability "os"
+    bool sync = true;  ///< whatever the durability. Otherwise it needs no fsync, and does not hasten a commit
   };
   /// What one turn of the writer deals with.
   struct work {

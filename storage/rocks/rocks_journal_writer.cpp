@@ -43,7 +43,8 @@ void rocks_journal::expect(int change) {
 
 void rocks_journal::linger(std::unique_lock<std::mutex>& lock) {
   const auto is_complete = [this] {
-    return expected_ <= 0 || !changes_.empty() || closing_ || queued_bytes_ >= commit_size_bytes_max;
+    return expected_ <= 0 || std::ranges::any_of(changes_, &queued_change::sync) || closing_ ||
+           queued_bytes_ >= commit_size_bytes_max;
   };
   if (is_complete()) return;
   using clock = std::chrono::steady_clock;  // tidy-allow: clock: decides only which batches share a write
@@ -104,7 +105,9 @@ result<void> rocks_journal::write(const work& todo) {
   for (const auto& [shard, index, data] : todo.batches) db_->put_batch(shard, index, *data);
   for (const auto& change : todo.changes) change.add(*db_);
   for (const auto& [key, offset] : writing_) db_->put_cursor(key.first, shard_id{key.second}, offset);
-  return db_->write(durable_ == durability::fsync || std::ranges::any_of(todo.changes, &queued_change::sync));
+  const bool has_only_changes = todo.batches.empty() && !todo.changes.empty();
+  return db_->write((durable_ == durability::fsync && !has_only_changes) ||
+                    std::ranges::any_of(todo.changes, &queued_change::sync));
 }
 
 void rocks_journal::commit(work& todo) {

@@ -39,18 +39,29 @@ result<std::uint64_t> log_db::digest_through(shard_id shard, block_ptr block) co
   return later;
 }
 
-/// The block before the window joins it if that is small, or ends with entries that can be merged. It must lie after
-/// `planned`, where the same edit has ended so far.
-result<void> log_db::plan_window(log_edit& edit, window changed, log_index planned, log_index merge_through) const {
-  BV_ASSIGN(auto before, block_before(edit.shard, changed.keys.front(), changed.entries.front()));
+/// Returns the digest before the window. The block there first joins the window if it is small, or ends with entries
+/// that can be merged. It must lie after `planned`, where the same edit has ended so far.
+result<std::uint64_t> log_db::extend_window(shard_id shard, window& changed, log_index planned) const {
+  constexpr std::size_t small_block_bytes = block_size_bytes / 2;
+  const bool may_merge = is_expired(changed.entries.front().data);
+  // The usual case needs no decompression.
+  if (bytes stored;
+      !may_merge &&
+      db_->Get({}, batches_, batch_key(shard, log_index{changed.entries.front().index.value - 1}), &stored).ok())
+    if (const auto digest = digest_of_block(stored, small_block_bytes)) return *digest;
+  BV_ASSIGN(auto before, block_before(shard, changed.keys.front(), changed.entries.front()));
   if (before && before->last() > planned &&
-      (size_of_entries(before->entries) < block_size_bytes / 2 ||
-       (is_expired(before->entries.back().data) && is_expired(changed.entries.front().data)))) {
+      (size_of_entries(before->entries) < small_block_bytes ||
+       (may_merge && is_expired(before->entries.back().data)))) {
     changed.keys.insert(changed.keys.begin(), before->last());
     changed.entries.insert(changed.entries.begin(), before->entries.begin(), before->entries.end());
-    BV_ASSIGN(before, block_before(edit.shard, changed.keys.front(), changed.entries.front()));
+    BV_ASSIGN(before, block_before(shard, changed.keys.front(), changed.entries.front()));
   }
-  BV_ASSIGN(auto digest, digest_through(edit.shard, std::move(before)));
+  return digest_through(shard, std::move(before));
+}
+
+result<void> log_db::plan_window(log_edit& edit, window changed, log_index planned, log_index merge_through) const {
+  BV_ASSIGN(auto digest, extend_window(edit.shard, changed, planned));
   const auto entries = merge_expired(std::move(changed.entries), digest, merge_through);
   const auto total_bytes = size_of_entries(entries);
   const auto wanted_bytes = total_bytes / std::max<std::size_t>(total_bytes / block_size_bytes, 1);

@@ -148,6 +148,7 @@ std::uint64_t log_db::free_bytes() const {
 result<void> log_db::scrub() {
   BV_TRY(flush());
   BV_TRY(checked(check_space_for_rewrite(*db_, batches_), "can't rewrite the journal"));
+  BV_TRY(checked(rewrite_all_files(*db_, meta_), "can't rewrite the cursors"));
   return rewrite_blobs(*db_, batches_);
 }
 

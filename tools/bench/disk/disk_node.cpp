@@ -50,7 +50,7 @@ result<std::uint64_t> disk_node::stop_and_compact() {
     if (rewrites) BV_TRY(store.log->scrub().and_then([&] { return store.derived->scrub(); }));
     BV_TRY(store.close());
   }
-  return file_bytes();
+  return file_bytes("log") + file_bytes("derived");
 }
 
 result<void> disk_node::send(std::uint64_t count, std::uint32_t connections,

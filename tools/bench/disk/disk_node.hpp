@@ -22,8 +22,8 @@ class disk_node {
   result<void> restart();
 
   /// The size of the files below `part` of the data directory. Empty: all of it.
-  std::uint64_t file_bytes(const std::string& part = {});
-  /// Stops the node, rewrites both databases without their garbage, and returns the size of the data directory.
+  std::uint64_t file_bytes(const std::string& part);
+  /// Stops the node, rewrites both databases without their garbage, and returns their size.
   result<std::uint64_t> stop_and_compact();
 
   /// Sends requests 0 to `count` - 1, `connections` at a time. Error `check_failed` if a response is not 2xx.

@@ -32,8 +32,11 @@ retention_runner::retention_runner(caf::actor_config& config, environment around
       rule != options.rules.end()) {
     run_rule_ = *rule;
     options.rules.erase(rule);
-    for (const auto does : {task::run_horizon, task::run_rows, task::run_records}) add_places(does, run_rule_->type);
+    add_places(task::run_horizon, run_rule_->type);
   }
+  // Also without the rule: runs that have expired earlier may still have rows and records.
+  if (around_.run_type)
+    for (const auto does : {task::run_rows, task::run_records}) add_places(does, storage::expiring_type);
   for (std::uint16_t shard = 0; shard < around_.shards.size(); ++shard)
     for (const auto& rule : options.rules) places_.push_back({storage::shard_id{shard}, rule, !rule.built_in});
   if (around_.erasable.empty()) return;
@@ -80,6 +83,9 @@ void retention_runner::begin_holds() {
     for (auto& one : places_) {
       if (one.does == task::keys)
         one.has_entities = keys_are_due_;
+      else if (!run_rule_ && (one.does == task::run_rows || one.does == task::run_records))
+        one.has_entities =
+            storage::read_horizon(*around_.store.derived, one.shard).value_or(storage::log_index{}).value > 0;
       else if (!one.has_entities)
         one.has_entities = !skip_unused_type(around_.store, one.shard, one.rule).value_or(false);
     }
@@ -241,7 +247,9 @@ void retention_runner::end_round() {
     around_.notes(
         {note_level::info, "retention dropped " + std::to_string(dropped_bytes_) + " bytes of expired events"});
   if (!unscrubbed_.empty()) return scrub();
-  if (unclaimed_bytes_ < unclaimed_bytes_max) return rest();
+  const auto now = around_.time.now();
+  if (unclaimed_bytes_ == dropped_bytes_) unclaimed_since_ = now;
+  if (unclaimed_bytes_ < unclaimed_bytes_max && now - unclaimed_since_ < unclaimed_time_max) return rest();
   unclaimed_bytes_ = 0;
   reclaim(0);
 }

@@ -78,6 +78,7 @@ class retention_runner final : public mailed_actor {
   static constexpr duration flush_wait_max = std::chrono::seconds{5};
   /// So much may lie about before files are gone through for it.
   static constexpr std::uint64_t unclaimed_bytes_max = std::uint64_t{64} << 20;
+  static constexpr duration unclaimed_time_max = std::chrono::hours{24};
 
   /// A shorter pause between two rounds never counts as an outage.
   static constexpr duration outage_min = std::chrono::minutes{10};
@@ -146,6 +147,7 @@ class retention_runner final : public mailed_actor {
   std::vector<erasure_pass> unscrubbed_;  ///< of this round
   timestamp next_erasure_;                ///< rewriting the files is expensive, so deletions are collected until then
   std::uint64_t dropped_bytes_ = 0, unclaimed_bytes_ = 0;
+  timestamp unclaimed_since_;
 
   std::optional<retention_rule> run_rule_;
   std::optional<expiry_pass> expiry_;      ///< of the current place

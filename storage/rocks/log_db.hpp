@@ -69,6 +69,8 @@ class log_db {
   /// Not for a log that is opened for reads only.
   [[nodiscard]] file_tracker& tracker() { return *tracker_; }
 
+  /// 2 once it holds a compressed block or range record.
+  [[nodiscard]] unsigned stored_format() const;
   /// The batches after this one are not compressed.
   [[nodiscard]] log_index compacted(shard_id shard) const;
   /// Compresses `page`, which follows compacted(). Expired batches up to `merge_through` become range records.

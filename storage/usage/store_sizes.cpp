@@ -7,8 +7,14 @@
 
 namespace bv::storage {
 
+unsigned stored_data_format(store& opened) {
+  auto* const log = dynamic_cast<rocks_journal*>(opened.log.get());
+  return log ? log->database().stored_format() : 0;
+}
+
 result<store_sizes> measure_store(store& measured) {
   store_sizes sizes;
+  sizes.data_format = stored_data_format(measured);
   auto* const log = dynamic_cast<rocks_journal*>(measured.log.get());
   if (!log) return sizes;
   std::vector<rocksdb::ColumnFamilyMetaData> families;

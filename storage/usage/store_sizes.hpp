@@ -10,6 +10,7 @@ namespace bv::storage {
 
 /// What the data files of a store hold, from RocksDB's metadata. Write-ahead logs are not included.
 struct store_sizes {
+  unsigned data_format = 0;        ///< as stored_data_format()
   std::uint64_t batch_bytes = 0;   ///< of log/
   std::uint64_t cursor_bytes = 0;  ///< of log/: cursors, their history, and votes
   /// Of log/: replaced batches that a compaction has found, in files that have not been rewritten yet.
@@ -19,6 +20,9 @@ struct store_sizes {
   /// By table: its part of the files, and its rows that are still only in memory.
   std::map<std::string, std::uint64_t> table_bytes;
 };
+
+/// The oldest data format that describes what the store holds; 0 for a store in memory.
+unsigned stored_data_format(store& opened);
 
 /// Reads the memtables and a few index blocks per table, and writes nothing. Blocks. A store in memory has no files, so
 /// all its sizes are 0. Errors: those of reading a table.

@@ -70,7 +70,7 @@ class released_test(unittest.TestCase):
                 # The state is read first, so that a timer that changed it is among the events.
                 state = connection.request("GET", f"/api/actors/{name}", user="auditor").json
                 now = events_of(connection, name)
-                if name.startswith("saga/"):
+                if name.startswith("saga/") and not kept.get("hidesSagaInputs"):
                     now = [event | {"payload": payload} for event, payload in zip(now, saga_payloads_of(node, name))]
                 self.assertEqual(difference(before["events"], now, name), "")
                 if before["state"] is None or name in kept["acknowledged"]:

@@ -65,6 +65,16 @@ class run_expiry_test(unittest.TestCase):
         self.assertEqual(node.request("GET", "/api/sagas/waiter-w").json["status"], "running")
         self.assertEqual(node.request("GET", "/api/actors/tally/t").json["count"], count)
 
+    def test_expired_runs_leave_the_list_after_their_rule_is_removed(self):
+        node = self.node("one", BV_RETENTION_WAY_BACK="1h").start()
+        self.start_run(node, "job", "a")
+        eventually("the run expires", lambda: node.request("GET", "/api/sagas/job-a").status == 404)
+        node.stop()
+        shutil.rmtree(node.folder / "data" / "derived")
+        node.settings |= {"BV_RETENTION_KEEP": "", "BV_RETENTION_WAY_BACK": "1s"}
+        node.start()
+        eventually("it is not listed", lambda: "job-a" not in self.listed(node))
+
     def test_finished_runs_leave_nothing_and_none_runs_twice(self):
         node = self.node("one").start()
         self.start_run(node, "waiter", "w")

@@ -130,7 +130,8 @@ def seen_by_clients(node: Node, earlier: frozenset = frozenset(), after: str = "
 def keep(into: Path, name: str, node: Node, seen: dict, acknowledged: dict) -> None:
     with tarfile.open(into / f"{name}.tar.xz", "w:xz") as packed:
         packed.add(node.folder / "data", "data")  # sockets are passed over
-    (into / f"{name}.json").write_text(json.dumps({"entities": seen, "acknowledged": acknowledged}, ensure_ascii=False, separators=(",", ":")) + "\n")
+    kept = {"entities": seen, "acknowledged": acknowledged, "hidesSagaInputs": True}  # since the release after 7629ad82
+    (into / f"{name}.json").write_text(json.dumps(kept, ensure_ascii=False, separators=(",", ":")) + "\n")
     print(f"{name}: {len(seen)} entities, {sum(len(one['events']) for one in seen.values())} events, "
           f"{(into / f'{name}.tar.xz').stat().st_size // 1024} KiB", flush=True)
 

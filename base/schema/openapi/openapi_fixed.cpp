@@ -232,6 +232,7 @@ std::string_view fixed_schemas() {
     "type": "object",
     "properties": {
       "measuredAt": {"type": "string", "format": "date-time"}, "growthPeriodSeconds": {"type": "integer", "format": "int64"},
+      "dataFormat": {"type": "integer", "description": "The format of what is stored."},
       "disk": {"type": "object", "description": "The file system: `sizeBytes`, `freeBytes`, `growthBytesPerDay` and `daysUntilFull`."},
       "log": {"$ref": "#/components/schemas/BvSize"}, "derived": {"$ref": "#/components/schemas/BvSize"},
       "other": {"$ref": "#/components/schemas/BvSize"},

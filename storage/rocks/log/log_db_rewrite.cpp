@@ -8,7 +8,6 @@
 
 #include "storage/batch_layout.hpp"
 #include "storage/compaction/ranges.hpp"
-#include "storage/data_format.hpp"
 #include "storage/digest/log_digest.hpp"
 #include "storage/log_rules.hpp"
 #include "storage/rocks/log_db.hpp"
@@ -156,6 +155,8 @@ log_index log_db::compacted(shard_id shard) const {
   const std::lock_guard lock(bounds_mutex_);
   return compacted_.at(shard.value);
 }
+
+unsigned log_db::stored_format() const { return look_at(shard_id{0}, format_mark_index).IsNotFound() ? 1 : 2; }
 
 /// Releases of data format 1 take this for the last batch of shard 0, and fail with `journal_format_unknown`.
 void log_db::mark_format_for(bytes_view stored) {

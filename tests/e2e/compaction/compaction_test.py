@@ -33,12 +33,13 @@ class compaction_test(unittest.TestCase):
                 node.settings["BV_STORAGE_FORMAT"] = 1
                 writers.write(node.start(), products=700 if IS_SHORT else 1500, items=200)
                 self.assertEqual(node.stop(), 0)
-                self.assertEqual(has_blocks(node), kill > 0)
+                self.assertEqual((has_blocks(node), "allows no rollback" in node.log), (kill > 0, kill > 0))
                 del node.settings["BV_STORAGE_FORMAT"]
                 node.spawn()
                 eventually("the conversion begins", lambda: "converting the log to data format 2" in node.log, interval_s=0.001)
                 pause(chance.uniform(0, 0.05))
                 node.kill()
+                self.assertEqual("will be converted to data format 2" in node.log, kill == 0)
                 interrupted += "converted the log" not in node.log
             else:
                 writers.check(self, node.start(), chance.sample(sorted(writers.products), 30))
@@ -56,6 +57,7 @@ class compaction_test(unittest.TestCase):
 
     def test_a_returning_and_a_new_member_catch_up_from_range_records(self):
         cluster = self.enterContext(closing(Cluster(self.folder, shards=2, settings=EXPIRING))).start()
+        eventually("the cluster has recorded its feature level", lambda: min(cluster.feature_levels().values()) >= 7)
         first, returning = cluster.nodes["a"], cluster.nodes["c"]
         self.writers.write(first, products=60, items=100)
         returning.kill()

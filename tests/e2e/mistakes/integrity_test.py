@@ -15,7 +15,7 @@ from cluster import Cluster, at_rest
 from regions import Regions
 
 KILLS = 100
-OLD_CARTS = 320  # a start verifies the last 256 batches
+OLD_CARTS = 1200  # a start verifies the first compressed block and the last 256 batches
 DELETABLE_TYPE = """
 aggregate("diary", {
   state = {pages = "integer"}, commands = {write = {}, close = {}}, events = {wrote = {}, closed = {deletes = true}},
@@ -55,7 +55,8 @@ def count_carts(node, prefix, count):
 def flip_bit_in_log(node):
     blob = max((node.folder / "data/log").glob("*.blob"), key=lambda path: path.stat().st_size)
     data = bytearray(blob.read_bytes())
-    data[len(data) // 16] ^= 1
+    second_block = data.index(b"BVZ1", data.index(b"BVZ1") + 1)
+    data[second_block + 100] ^= 1
     blob.write_bytes(data)
 
 

@@ -59,7 +59,7 @@ void print_disk_usage(const boost::json::object& report) {
   else if (disk.as_object().contains("growthBytesPerDay"))
     fmt::print("; its use is not growing");
   const auto &log = report.at("log"), &derived = report.at("derived"), &other = report.at("other");
-  fmt::print("\n\n");
+  fmt::print("\ndata format: {}\n\n", report.at("dataFormat").to_number<unsigned>());
   print_table({{"DIRECTORY", "ON DISK", "PER DAY"},
                {"log/", usage_size(log), usage_growth(log)},
                {"  batches", usage_size(log, "batchBytes")},

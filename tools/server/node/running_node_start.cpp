@@ -6,6 +6,7 @@
 #include "protocols/services/settings.hpp"
 #include "sagas/engine/http/callback.hpp"
 #include "storage/rocks/files/directory_check.hpp"
+#include "storage/usage/store_sizes.hpp"
 #include "tools/server/node/apps/app_advice.hpp"
 #include "tools/server/node/apps/app_switch.hpp"
 #include "tools/server/node/clock/jump_file.hpp"
@@ -83,6 +84,17 @@ result<void> settle_contracts_after_crash(storage::store_options options) {
   options.catches_up = false;
   BV_ASSIGN(const auto store, storage::open_rocks_store(options));
   return settle_contracts(options.folder, *store.log, options.shards);
+}
+
+void report_data_format(unsigned stored, unsigned configured, logger& log) {
+  if (stored < configured)
+    log.write(log_level::info, "storage",
+              "the log will be converted to data format 2, which versions up to 0.3.0 cannot open. To prevent that, "
+              "set [storage] format = 1 before the start");
+  else if (stored > configured)
+    log.write(log_level::warning, "storage",
+              "[storage] format = 1 allows no rollback, because the log already has data format 2. Remove the "
+              "setting, so that new batches are compressed");
 }
 
 }  // namespace
@@ -308,6 +320,7 @@ result<std::unique_ptr<running_node>> running_node::start(const node_config& con
   on_disk.on_commit = [&commits = made->commits](const storage::commit_stats& seen) { commits.observe(seen); };
   on_disk.on_background = [&commits = made->commits](const storage::background_work& done) { commits.observe(done); };
   BV_ASSIGN(made->store, storage::open_rocks_store(on_disk));
+  if (!is_new) report_data_format(storage::stored_data_format(made->store), config.storage.format, log);
   BV_TRY(storage::mark_log(on_disk.folder, storage::log_mark::passive, made->is_passive()));
   made->run.emplace(config.node.data_dir, before, log);
   if (const auto& choice = app_choice_of(*made->whole.domains); choice.is_explicit)

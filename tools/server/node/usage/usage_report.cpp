@@ -44,7 +44,8 @@ class usage_reporter {
   [[nodiscard]] boost::json::object disk(const file_system_usage& usage) const {
     boost::json::object entry{{"sizeBytes", usage.size_bytes}, {"freeBytes", usage.free_bytes}};
     auto growth = usage.growth_bytes_per_day;
-    if (!growth && baseline_) {
+    // Over a shorter time, one flush would dominate the forecast.
+    if (!growth && baseline_ && now_.time - baseline_->snapshot.time >= std::chrono::hours{1}) {
       growth = 0;
       for (const auto& [name, size_bytes] : now_.written_bytes) *growth += growth_of(folder_figure + name, size_bytes);
     }
@@ -152,6 +153,7 @@ boost::json::object usage_report(const usage_measurement& now, const std::option
   const auto& files = now.files;
   boost::json::object report{{"measuredAt", to_rfc3339(now.time)}};
   if (baseline) report["growthPeriodSeconds"] = whole_seconds_of(now.time - baseline->snapshot.time);
+  report["dataFormat"] = files.data_format;
   report["disk"] = reporter.disk(disk);
   report["log"] = reporter.folder("log", {{"batchBytes", files.batch_bytes},
                                           {"cursorBytes", files.cursor_bytes},

@@ -220,6 +220,7 @@ class usage_endpoint final : public endpoint {
     if (const auto allowed = around_.door.entities().allow(received.answer.who(), edge::element::cluster()); !allowed)
       return received.answer.fail(allowed.error());
     http::answer_from_worker(around_.blocking, received.answer, [report = report_]() -> result<response> {
+      if (!report) return failure(error_kind::not_found, "not_found", "this server has no data directory to measure");
       BV_ASSIGN(auto body, report());
       return uncached(http::json_response(200, std::move(body)));
     });

@@ -64,8 +64,7 @@ result<void> service::serve(edge::door& in) {
   BV_TRY(parts_->add_routes_of_contracts(routes));
   BV_TRY(parts_->add_common_routes(routes));
   BV_TRY(routes.add(method::get, "/api/bv/region", make_region_endpoint(parts_->around, around_.region_report)));
-  if (around_.usage_report)
-    BV_TRY(routes.add(method::get, "/api/bv/usage", make_usage_endpoint(parts_->around, around_.usage_report)));
+  BV_TRY(routes.add(method::get, "/api/bv/usage", make_usage_endpoint(parts_->around, around_.usage_report)));
   BV_TRY(add_read_model_routes(routes, parts_->around));
   BV_TRY(add_run_routes(routes, parts_->around, bounds.stream_buffer_bytes_max));
   BV_TRY(add_inspection_routes(routes, parts_->around));

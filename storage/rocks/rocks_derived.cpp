@@ -6,6 +6,7 @@
 
 #include "base/threads/nonblocking.hpp"
 #include "storage/coding.hpp"
+#include "storage/expiry.hpp"
 #include "storage/replay.hpp"
 #include "storage/rocks/bounded_iterator.hpp"
 #include "storage/rocks/derived_keys.hpp"
@@ -224,8 +225,10 @@ result<std::optional<entity_row>> rocks_derived::find(shard_id shard, const enti
         row.version = found->second.version;
         row.last = found->second.index;
         row.wake = found->second.wake_after;
-        is_new = is_new || found->second.is_first;
-        if (found->second.taken || found->second.is_first) row.newest_snapshot = found->second.taken;
+        // For other types, a stored snapshot is of this entity, whose records are being replayed.
+        const bool starts_run = found->second.is_first && entity.type() == expiring_type;
+        is_new = is_new || starts_run;
+        if (found->second.taken || starts_run) row.newest_snapshot = found->second.taken;
       }
     }
     if (is_new || row.newest_snapshot) return std::optional{std::move(row)};

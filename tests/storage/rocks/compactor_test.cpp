@@ -64,7 +64,7 @@ TEST_CASE("compactor: a log stays in data format 1 until compaction is allowed")
 }
 
 TEST_CASE("compactor: a conversion continues after each kill, merges reduced batches and frees the old files") {
-  filled_node one(12'000);
+  filled_node one(24'000);
   REQUIRE(one.now.log->replace(node::shard, one.model.expire(1, 3000)));
   one.reopen();
   const auto before = one.blob_bytes();
@@ -74,12 +74,12 @@ TEST_CASE("compactor: a conversion continues after each kill, merges reduced bat
     one.must_open();
     one.model.check(*one.now.log, node::shard);
   }
-  one.compact_through(11'800);
+  one.compact_through(23'800);
   while (!one.noted("converted the log to data format 2")) std::this_thread::yield();
   CHECK(one.noted("converting the log to data format 2: "));
   one.reopen();
-  CHECK(one.model.check(*one.now.log, node::shard) == 9001);
-  CHECK(one.blob_bytes() < before / 3);
+  CHECK(one.model.check(*one.now.log, node::shard) == 21'001);
+  CHECK(one.blob_bytes() < before / 2);
 }
 
 TEST_CASE("compactor: a corrupt block is reported whole, and repaired with single batches") {

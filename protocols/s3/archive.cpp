@@ -254,8 +254,11 @@ result<void> archive::upload_files(const std::string& folder, const std::string&
 result<stored_backup> archive::upload(const std::string& folder, const std::string& name,
                                       const storage::backup_task& task,
                                       const std::function<result<void>()>& before_manifest) {
-  BV_ASSIGN(const auto manifest, storage::read_manifest(folder));
+  BV_ASSIGN(auto manifest, storage::read_manifest(folder));
+  if (manifest.chain) manifest.chain->has_head = true;
+  const auto backup = complete_backup(name, manifest);
   auto uploaded = upload_files(folder, name, manifest, task);
+  if (uploaded && manifest.chain) uploaded = put_head(name, {std::nullopt, backup.time, backup.events});
   if (uploaded && before_manifest) uploaded = before_manifest();
   if (!uploaded) {
     static_cast<void>(remove(name));  // if this fails too, prune() deletes it
@@ -263,7 +266,7 @@ result<stored_backup> archive::upload(const std::string& folder, const std::stri
   }
   // The files stay if this fails: a request that timed out can still take effect, and its manifest needs them.
   BV_TRY(store_->put(key_of(name, storage::manifest_name), storage::to_json(manifest)));
-  return complete_backup(name, manifest);
+  return backup;
 }
 
 result<bool> archive::download_from(std::uint64_t offset, const std::string& key, const std::string& path,
@@ -324,7 +327,7 @@ result<void> archive::download(const std::string& name, const std::string& folde
   pace.begin("download", storage::size_of(manifest) + chain.size_bytes());
   for (const auto& file : files) BV_TRY(download_file(key_of(name, file.name), directory + file.name, file, pace));
   pace.end();
-  if (chain.until != manifest.created_at) {
+  if (storage::needs_head(manifest) || chain.until != manifest.created_at) {
     if (!head.segment) BV_TRY(storage::make_folder(directory + storage::segments_folder));
     BV_TRY(storage::write_file(directory + storage::chain_head_file, head.text(), nullptr));
   }

@@ -21,7 +21,7 @@ result<std::optional<bytes>> archive::read_if_present(const std::string& key) {
 result<void> archive::add_head(stored_backup& backup) {
   BV_ASSIGN(const auto text, read_if_present(key_of(backup.name, storage::chain_head_file)));
   const auto head = text ? storage::chain_head::parse(*text) : std::nullopt;
-  if (!head) return {};
+  if (!head || (!head->segment && head->until == backup.time)) return {};  // nothing has continued the base
   backup.extended_until = head->until;
   backup.segments = head->segment ? head->segment->number : 0;
   backup.events = head->events;

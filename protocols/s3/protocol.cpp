@@ -17,6 +17,7 @@
 #include "protocols/edge/door/door.hpp"
 #include "protocols/edge/ids.hpp"
 #include "protocols/s3/continuous.hpp"
+#include "protocols/s3/lost_history.hpp"
 #include "protocols/s3/schedule.hpp"
 #include "protocols/s3/settings.hpp"
 #include "protocols/s3/upload_request.hpp"
@@ -28,6 +29,7 @@ namespace {
 namespace json = boost::json;
 
 constexpr std::chrono::milliseconds backup_poll_interval{500};
+constexpr std::chrono::seconds final_cut_timeout{5};
 constexpr std::size_t backup_suffix_size_bytes = 4;
 
 std::optional<sagas::schedule::time_rule> backup_rule_of(const settings& chosen) {
@@ -48,7 +50,7 @@ class backup_upload_service final : public edge::service {
     cluster_ = node.cluster;
     log_ = &node.events;
     if (is_enabled()) BV_TRY(open_archive(environment_.config, settings_.url));
-    BV_TRY(check_apart(settings_.url));
+    BV_TRY(check_apart(settings_.url, environment_.data_dir));
     const auto warn = [this](std::string_view message, const error& reason) { log_failure(message, reason); };
     continuous_.emplace(environment_.log_source(), settings_.interval, warn);
     return {};
@@ -57,6 +59,7 @@ class backup_upload_service final : public edge::service {
   result<void> serve(edge::door&) override {
     remove_staging_folder();
     if (is_enabled()) thread_ = std::jthread([this](const std::stop_token& stop) { run(stop); });
+    needs_final_cut_ = settings_.continuous;
     if (settings_.continuous)
       segment_thread_ = std::jthread([this](const std::stop_token& stop) { archive_log(stop); });
     return {};
@@ -92,12 +95,28 @@ class backup_upload_service final : public edge::service {
     const auto archived = continuous_state();
     if (current_schedule().is_failing() || archived.is_failing) codes.emplace_back("backup_failing");
     if (archived.is_lagging) codes.emplace_back("backup_lagging");
+    if (lost_history_.is_found()) codes.emplace_back("backup_has_more_events");
   }
 
   void drain() override {
     segment_thread_.request_stop();  // the other thread may be waiting for its upload
     thread_ = std::jthread();
     segment_thread_ = std::jthread();
+  }
+
+  /// Not in drain(), because other protocols can still acknowledge commands then.
+  void stop() override {
+    if (!std::exchange(needs_final_cut_, false) || !is_uploader()) return;
+    std::stop_source deadline;
+    const std::jthread timer([&deadline](const std::stop_token& done) {
+      wait_unless_stopped(final_cut_timeout, done);
+      deadline.request_stop();
+    });
+    const auto task = upload_task({}, settings_, {deadline.get_token(), {}});
+    const auto archived =
+        open_archive(environment_.config, settings_.url, {.stop = task.stop, .waits_for_outages = false})
+            .and_then([&](archive backups) { return continuous_->append(backups, task, clock_.now()); });
+    if (!archived) log_failure("the last writes may be missing from the archive", archived.error());
   }
 
  private:
@@ -121,17 +140,13 @@ class backup_upload_service final : public edge::service {
 
   [[nodiscard]] bool is_enabled() const { return !settings_.url.empty(); }
 
-  [[nodiscard]] result<void> check_apart(const location& place) const {
-    return place.folder.empty() ? result<void>() : storage::check_outside_data_dir(place.folder, environment_.data_dir);
-  }
-
   [[nodiscard]] continuous_status continuous_state() const {
     return continuous_ ? continuous_->status(clock_.now()) : continuous_status{};
   }
 
   result<json::object> on_request(const json::object& arguments, const admin::running& context) {
     BV_ASSIGN(auto request, parse_upload_request(arguments, settings_));
-    BV_TRY(check_apart(request.place));
+    BV_TRY(check_apart(request.place, environment_.data_dir));
     const bool is_own = request.place == settings_.url;
     std::error_code ignored;  // the first access reports it
     if (!is_own) std::filesystem::create_directories(request.place.folder, ignored);
@@ -198,6 +213,7 @@ class backup_upload_service final : public edge::service {
         back_up_if_still_due(stop);
       else if (schedule.needs_check(clock_.now()))
         check_bucket(stop);
+      if (!current_schedule().is_failing()) check_history(stop);
       std::unique_lock lock(state_mutex_);
       stopped.wait_for(lock, stop, backup_poll_interval, [] { return false; });
     }
@@ -220,6 +236,14 @@ class backup_upload_service final : public edge::service {
       schedule_.on_newest(*newest, clock_.now());
     else
       schedule_.on_check_failed(clock_.now());
+  }
+
+  void check_history(const std::stop_token& stop) {
+    if (!lost_history_.poll(is_uploader(), clock_.now(), environment_.ready)) return;
+    auto backups = open_archive(environment_.config, settings_.url, {.stop = stop, .waits_for_outages = false});
+    if (!backups) return;  // equip() has checked it
+    if (const auto found = lost_history_.check(*backups, to_url(settings_.url), environment_.log_source(), stop))
+      log_failure("this node may have lost its data", *found);
   }
 
   void back_up_if_still_due(const std::stop_token& stop) {
@@ -351,6 +375,8 @@ class backup_upload_service final : public edge::service {
   std::function<runtime::cluster_status()> cluster_;
   const runtime::event_log* log_ = nullptr;
   std::optional<continuous_backup> continuous_;  ///< set by equip()
+  lost_history_watch lost_history_;
+  bool needs_final_cut_ = false;
   std::mutex upload_mutex_;
   mutable std::mutex state_mutex_;  ///< for the members below; never held during I/O
   backup_schedule schedule_;

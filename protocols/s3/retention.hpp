@@ -17,6 +17,7 @@ enum class backup_state : std::uint8_t {
   incomplete,   ///< it has no manifest: its upload is in progress or was interrupted
   unreadable,   ///< its manifest is damaged, or has the format of a later version
   unavailable,  ///< the storage does not return its manifest, for example because it is archived
+  damaged,      ///< a segment or the head is missing; archive::list() does not look for that
 };
 
 struct stored_backup {
@@ -27,7 +28,7 @@ struct stored_backup {
   std::uint64_t events = 0;           ///< all that its log ever had, including those that retention has deleted
   std::uint64_t epoch = 0;            ///< of the last restore or promotion before it
   std::string region = {};            ///< empty without regions, and from older versions
-  std::optional<error> problem = {};  ///< why it is unavailable
+  std::optional<error> problem = {};  ///< why it is unavailable or damaged
   /// Only in a list: how far segments continue it. Its size and events then include theirs.
   std::optional<timestamp> extended_until = {};
   std::uint64_t segments = 0;

@@ -14,6 +14,7 @@
 #include "protocols/s3/folder_store.hpp"
 #include "runtime/clock.hpp"
 #include "sagas/engine/schedules/rule.hpp"
+#include "storage/backup/back_up.hpp"
 
 namespace bv::s3 {
 namespace {
@@ -156,6 +157,10 @@ std::string to_url(const location& place) {
 std::string schedule_of(const settings& chosen) {
   // Without new bases, nothing would ever leave the archive.
   return chosen.schedule.empty() && chosen.continuous ? "0 3 * * 0" : chosen.schedule;
+}
+
+result<void> check_apart(const location& place, const std::string& data_dir) {
+  return place.folder.empty() ? result<void>() : storage::check_outside_data_dir(place.folder, data_dir);
 }
 
 config::table table() {

@@ -27,6 +27,8 @@ struct location {
 /// `s3://BUCKET[/PREFIX]` or an absolute path. Error `config_value`.
 result<location> parse_location(std::string_view url);
 std::string to_url(const location& place);
+/// Error `backup_inside_data_dir`.
+result<void> check_apart(const location& place, const std::string& data_dir);
 
 enum class addressing_style : std::uint8_t { path, virtual_host };
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <boost/json.hpp>
+#include <filesystem>
 
 #include "runtime/log/event_log.hpp"
 #include "storage/backup/epoch.hpp"
@@ -25,6 +26,11 @@ result<upload_request> parse_upload_request(const boost::json::object& arguments
                                    ? "this node's config has no [backup] url"
                                    : "this node uploads backups only to its [backup] url, " + to_url(chosen.url),
                                "to");
+  if (std::error_code ignored;
+      !place->folder.empty() && std::filesystem::exists(place->folder + "/" + storage::manifest_name, ignored))
+    return bad_upload_argument(
+        "the directory is a single backup, not an archive; choose an archive, or an empty or new directory",
+        place->folder);
   upload_request request{*place, false, arguments};
   for (const auto& [key, value] : arguments) {
     const bool is_rate = value.is_int64() && value.get_int64() >= 1 && value.get_int64() <= upload_rate_mb_max;

@@ -76,6 +76,9 @@ segment_chain find_chain(const backup_manifest& base, const std::optional<bytes>
   const auto head = head_text ? chain_head::parse(*head_text) : std::nullopt;
   if (head_text && !head) {
     chain.gap = {error_kind::internal, "backup_damaged", "the head does not match its checksum", chain_head_file};
+  } else if (!head && !chain.gap && needs_head(base)) {
+    chain.gap = {error_kind::internal, "backup_damaged", "the head is missing, and later segments may be too",
+                 chain_head_file};
   } else if (head && head->segment && !segments.contains(head->segment->id())) {
     chain.gap = damaged_segment(*head->segment, "is missing");
   } else if (head && head->segment && !connected.contains(head->segment->id())) {

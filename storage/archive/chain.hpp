@@ -5,7 +5,8 @@
 //                  ^- 3'
 //
 // The head is the only file that is replaced. It names the last segment and the time until which nothing followed it.
-// An idle node therefore adds no files, and the loss of the last segments is detected.
+// An idle node therefore adds no files, and the loss of the last segments is detected. An archive stores
+// the first head before the base's manifest, so the loss of the head is detected too.
 #pragma once
 
 #include <optional>
@@ -29,6 +30,9 @@ struct chain_head {
   /// Nothing if the text is damaged.
   static std::optional<chain_head> parse(std::string_view text);
 };
+
+/// Whether the backup is damaged without a head.
+inline bool needs_head(const backup_manifest& base) { return base.chain && base.chain->has_head; }
 
 struct listed_file {
   std::string name;  ///< inside `segments_folder`

@@ -55,8 +55,6 @@ chain_reader::chain_reader(std::string folder, backup_manifest base, segment_cha
 
 result<std::shared_ptr<chain_reader>> chain_reader::open(const std::string& backup, std::optional<timestamp> until,
                                                          std::shared_ptr<const file_cipher> cipher) {
-  if (std::error_code code; !std::filesystem::exists(backup + "/" + segments_folder, code) && !code)
-    return std::shared_ptr<chain_reader>();
   BV_ASSIGN(auto base, read_manifest(backup));
   BV_ASSIGN(auto whole, find_chain_in(backup, base));
   BV_ASSIGN(auto chain, chain_until(std::move(whole), base, until));

@@ -83,7 +83,7 @@ void put_anchor(std::string& out, const chain_anchor& anchor) {
     put(out += i == 0 ? "{" : ",{", "stamp", std::to_string(anchor.stamps[i].ns));
     out += '}';
   }
-  out += "]}";
+  out += anchor.has_head ? R"(],"head":true})" : "]}";
 }
 
 /// Takes members out of a JSON object; what is missing or of another kind turns `ok` off.
@@ -151,7 +151,7 @@ backup_cut read_cut(const members& json, const std::vector<shard_extent>& shards
 }
 
 std::optional<chain_anchor> read_anchor(const members& json, std::size_t shard_count) {
-  chain_anchor anchor{{}, json.truth("encrypted")};
+  chain_anchor anchor{{}, json.truth("encrypted"), json.look("head") != nullptr && json.truth("head")};
   json.each("shards", [&](const members& shard) {
     const auto digits = shard.text("stamp");  // many JSON tools would round a number of this size
     std::from_chars(digits.data(), digits.data() + digits.size(), anchor.stamps.emplace_back().ns);

@@ -43,6 +43,7 @@ struct backup_cut {
 struct chain_anchor {
   std::vector<timestamp> stamps;  ///< by shard: of the last batch that has one
   bool is_encrypted = false;
+  bool has_head = false;  ///< it was stored in an archive, so a missing head means that segments may be missing too
   friend bool operator==(const chain_anchor&, const chain_anchor&) = default;
 };
 

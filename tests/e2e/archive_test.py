@@ -1,16 +1,19 @@
 """Incremental and continuous backups of real nodes, in a folder and on a mock S3 server."""
-# covers: protocols/s3/upload_request.cpp
+# covers: protocols/s3/upload_request.cpp protocols/s3/lost_history.cpp
 import contextlib
 import os
+import re
 import secrets
 import shutil
 import subprocess
 import threading
+import time
 import unittest
+from concurrent.futures import ThreadPoolExecutor
 from datetime import datetime, timezone
 from pathlib import Path
 
-from bv_node import FIXTURE_LUA, eventually, long_only
+from bv_node import FIXTURE_LUA, binary, eventually, long_only
 from metrics_test import metrics_of
 from mock_s3 import MockS3, rejection
 from retention_test import SHORT
@@ -18,6 +21,8 @@ from s3_backup_test import warnings_of
 from s3_cases import TIMEOUT_S, S3Cases, lamp
 
 CONTINUOUS = {"BV_BACKUP_CONTINUOUS": "true", "BV_BACKUP_INTERVAL_MS": 100}
+HOURLY = {**CONTINUOUS, "BV_BACKUP_INTERVAL_MS": 3_600_000}
+FINAL_CUT_FAILED, DATA_LOST = "the last writes may be missing from the archive", "this node may have lost its data"
 
 
 def now():
@@ -73,6 +78,35 @@ class ArchiveCases:
         self.assertEqual(self.restored_cart(*key, "--until", idle_time, **encrypted), earlier)
         self.assertIn(chain["url"], self.notes)
 
+    def start_with_base(self, **settings):
+        node = self.node(**settings).start()
+        eventually("the base is complete", lambda: self.chains() and not metrics_of(node)["bv_backup_running"], TIMEOUT_S)
+        return node
+
+    def test_a_graceful_stop_archives_the_last_writes(self):
+        node = self.start_with_base(**HOURLY)
+        self.add_mug(node, "first")
+        cart = self.cart(node)
+        self.assertEqual(node.stop(), 0)
+        self.assertFalse(node.log_line(FINAL_CUT_FAILED))
+        self.assertEqual(self.restored_cart(), cart)
+
+    def test_a_chain_without_its_head_is_damaged_and_the_rest_is_restored_on_request(self):
+        node, carts, ends = self.node().start(), [], []
+        for number in range(3):
+            self.add_mug(node, str(number))
+            carts.append(self.cart(node))
+            ends.append(self.back_up(node, "--incremental"))
+        for lost, kept in (("segments/(head|00000002-)", 1), ("segments/", 0)):
+            self.remove_files(lost)
+            until = ends[kept]["created_at"]
+            for command in (["verify"], ["restore", "--data-dir", self.folder / "new"]):
+                message = self.admin(*command, "--from", f"{self.url}/latest", code=1)
+                self.assertIn("backup_damaged", message)
+                self.assertIn(f"the head is missing, and later segments may be too; the files before it reach --until {until}", message)
+            self.assertEqual([(each["state"], each["restorable_until"]) for each in self.admin("backups")["backups"]], [("damaged", until)])
+            self.assertEqual(self.restored_cart("--until", until), carts[kept])
+
 
 class folder_archive_test(ArchiveCases, unittest.TestCase):
     endpoint = ""
@@ -83,6 +117,11 @@ class folder_archive_test(ArchiveCases, unittest.TestCase):
         self.archive.mkdir()
         self.url = str(self.archive)
         self.variables = {"BV_BACKUP_URL": self.url, "TMPDIR": self.variables["TMPDIR"]}
+
+    def remove_files(self, pattern):
+        for path in sorted(self.archive.rglob("*"), reverse=True):
+            if re.search(pattern, f"{path}/"):
+                (path.rmdir if path.is_dir() else path.unlink)()
 
     def size_bytes(self):
         return sum(path.stat().st_size for path in self.archive.rglob("*") if path.is_file())
@@ -98,10 +137,11 @@ class folder_archive_test(ArchiveCases, unittest.TestCase):
 
         create_products(range(300))
         base, size_bytes = self.back_up(node, "--incremental"), self.size_bytes()
+        replaced_bytes = (Path(base["folder"]) / "segments" / "head").stat().st_size
         create_products(range(300, 303))
         added = self.back_up(node, "--incremental")
         self.assertEqual((base["incremental"], added["incremental"], added["folder"]), (False, True, base["folder"]))
-        self.assertEqual(added["written_bytes"], self.size_bytes() - size_bytes)
+        self.assertEqual(added["written_bytes"], self.size_bytes() - size_bytes + replaced_bytes)
         self.assertLess(added["written_bytes"], 0.03 * base["written_bytes"])
         verified = self.admin("verify", "--from", self.archive)
         self.assertEqual([verified[key] for key in ("events", "cursor", "size_bytes")], [added[key] for key in ("events", "cursor", "size_bytes")])
@@ -123,11 +163,69 @@ class folder_archive_test(ArchiveCases, unittest.TestCase):
         message = self.admin("restore", "--from", self.archive, "--data-dir", self.folder / "new", code=1)
         self.assertIn(f"segment 2 is missing; the files before it reach --until {ends[1]['created_at']}", message)
         self.assertEqual(list(self.folder.glob("new*")), [])
+        listed, = self.admin("backups")["backups"]
+        self.assertEqual((listed["state"], listed["restorable_until"]), ("damaged", ends[1]["created_at"]))
+        self.assertIn("segment 2 is missing", listed["reason"])
         self.assertEqual(self.restored_cart("--until", ends[1]["created_at"]), carts[1])
         second.write_bytes(content)
         third.unlink()
         self.assertIn("segment 3 is missing", self.admin("verify", "--from", self.archive, code=1))
         self.assertFalse(self.back_up(node, "--incremental")["incremental"], "a broken chain gets a new base")
+
+    def test_wrong_directories_are_explained(self):
+        node, plain = self.node().start(), self.folder / "plain"
+        backup = ["backup", "--data-dir", node.folder / "data", "--to", plain]
+        self.admin(*backup)
+        files = sorted(plain.rglob("*"))
+        for command in ([*backup, "--incremental"], ["backups", "--from", plain]):
+            self.assertIn("a single backup, not an archive", self.admin(*command, code=2))
+        self.assertEqual(sorted(plain.rglob("*")), files)
+        self.assertIn("check the path", self.admin("restore", "--from", "nope/latest", "--data-dir", "new", code=1))
+        inside = self.node("inside", BV_BACKUP_URL=self.folder / "inside" / "data" / "archive")
+        check = subprocess.run([binary(), "node", "--check"], capture_output=True, text=True, env=inside.environment(), cwd=self.folder)
+        self.assertEqual(check.returncode, 2, check.stderr)
+        self.assertIn("must be outside the data directory", check.stderr)
+
+    def test_a_node_that_has_lost_its_data_warns_until_it_is_restored(self):
+        node = self.node(**CONTINUOUS).start()
+        self.add_mug(node, "first")
+        cart, (chain, earlier) = self.cart(node), self.wait_until_archived()
+        self.add_mug(node, "second")
+        self.wait_until_archived()
+        node.kill()
+        data = node.folder / "data"
+        shutil.rmtree(data)
+        node.start()
+        self.assertIn(f"bv admin restore --from {chain['url']} ", eventually("the log line", lambda: node.log_line(DATA_LOST))["reason"])
+        self.assertEqual(warnings_of(node), ["backup_has_more_events"])
+        doctor = subprocess.run([binary(), "admin", "doctor", "--data-dir", data], capture_output=True, text=True)
+        self.assertRegex(doctor.stdout, r"(?s)backup_has_more_events.*bv admin restore")
+        node.kill()
+
+        restored = self.node("restored", **CONTINUOUS)
+        self.admin("restore", "--from", chain["url"], "--data-dir", restored.folder / "data", "--until", earlier)
+        self.assertEqual(self.cart(restored.start()), cart)
+        self.assertLess(self.wait_until_archived()[0]["events"], self.chains()[0]["events"])
+        self.wait_until_archived()
+        self.assertEqual((warnings_of(restored), restored.log_line(DATA_LOST)), ([], None))
+
+    def test_a_restore_says_that_its_chain_was_deleted_meanwhile(self):
+        node = self.node().start()
+        chain = Path(self.back_up(node, "--incremental")["folder"])
+        for key in ("first", "second"):
+            self.add_mug(node, key)
+            self.back_up(node, "--incremental")
+        node.stop()
+        first, pipe = min(chain.glob("segments/*.cut")), self.folder / "pipe"
+        os.mkfifo(pipe)
+        first.unlink()
+        os.link(pipe, first)  # the restore waits here
+        with ThreadPoolExecutor() as pool:
+            command = pool.submit(self.admin, "restore", "--from", chain, "--data-dir", self.folder / "new", code=1)
+            eventually("the restore has begun", lambda: list(self.folder.glob("new*")))
+            shutil.rmtree(chain)
+            with open(pipe, "r+b", buffering=0):
+                self.assertRegex(command.result(), "deleted while it was read.*retention.*repeat the command")
 
     def test_an_unmounted_folder_is_reported_and_not_created_and_the_chain_then_continues(self):
         node = self.node(**CONTINUOUS).start()
@@ -229,6 +327,31 @@ class s3_archive_test(ArchiveCases, unittest.TestCase):
         self.addCleanup(self.storage.close)
         self.endpoint = self.storage.endpoint
         S3Cases.setUp(self)
+
+    def remove_files(self, pattern):
+        for key in self.storage.keys():
+            if re.search(pattern, key):
+                del self.storage.objects[key]
+
+    def test_a_stop_does_not_wait_for_a_storage_that_hangs_and_warns(self):
+        node, released = self.start_with_base(**HOURLY), threading.Event()
+        self.addCleanup(released.set)
+        self.storage.intercept = lambda method, key: released.wait() and None
+        began = time.monotonic()
+        self.assertEqual(node.stop(), 0)
+        self.assertLess(time.monotonic() - began, 15)
+        self.assertEqual(node.log_line(FINAL_CUT_FAILED)["level"], "warning")
+
+    def test_a_download_says_that_retention_has_deleted_its_backup(self):
+        node = self.node(BV_BACKUP_KEEP=1).start()
+        self.back_up(node)
+
+        def replace_backup(method, key):
+            if method == "GET" and key.endswith("/log/CURRENT"):
+                self.back_up(node)
+
+        self.storage.intercept = replace_backup
+        self.assertRegex(self.admin("verify", "--from", f"{self.url}/latest", code=1), "deleted while it was read.*retention.*repeat the command")
 
     def test_a_node_that_is_killed_during_an_upload_continues_its_chain(self):
         node = self.node(**CONTINUOUS).start()

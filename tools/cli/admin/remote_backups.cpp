@@ -43,12 +43,17 @@ environment s3_variables() {
   return variables;
 }
 
+result<remote_archive> open_archive_folder(const std::string& folder) {
+  if (std::error_code code; !std::filesystem::is_directory(folder, code))
+    return failure(error_kind::not_found, "not_a_backup",
+                   "the directory is missing or not accessible; check the path, or mount its file system", folder);
+  return remote_archive{folder, {std::make_unique<s3::folder_store>(folder), "", s3::bytes_per_mb}};
+}
+
 /// An empty `url` is the config's.
 result<remote_archive> open_remote_archive(const node_place& node, const std::string& url, progress_line& line) {
-  if (!url.empty() && url.find("://") == std::string::npos) {
-    const auto folder = url.substr(0, url.find_last_not_of('/') + 1);
-    return remote_archive{folder, {std::make_unique<s3::folder_store>(folder), "", s3::bytes_per_mb}};
-  }
+  if (!url.empty() && url.find("://") == std::string::npos)
+    return open_archive_folder(url.substr(0, url.find_last_not_of('/') + 1));
   const auto loaded =
       load_config(node.config_file, node.config_file.empty() ? s3_variables() : own_environment(), node.of);
   if (!loaded) return failure(loaded.error().front());
@@ -60,11 +65,32 @@ result<remote_archive> open_remote_archive(const node_place& node, const std::st
   }
   if (place.empty())
     return failure(error_kind::invalid, "bad_arguments", "specify --from, or --config with a [backup] url");
+  if (!place.folder.empty()) return open_archive_folder(place.folder);
   const auto print_retry = [&line](const error& cause, duration delay) {
     line.print_notice(s3::retry_text(cause, delay));
   };
   BV_ASSIGN(auto backups, s3::open_archive(loaded->others, place, {.on_retry = print_retry}));
   return remote_archive{s3::to_url(place), std::move(backups)};
+}
+
+/// If a file of a complete backup's chain is missing, sets its problem, and its end to what can still be restored.
+result<void> check_chain(s3::archive& backups, s3::stored_backup& backup) {
+  BV_ASSIGN(const auto base, backups.read_manifest(backup.name));
+  if (!base) return {};
+  BV_ASSIGN(const auto chain, backups.read_chain(backup.name, *base));
+  if (!chain.gap) return {};
+  BV_ASSIGN(const bool is_kept, backups.has_manifest(backup.name));  // retention deletes the manifest first
+  backup.state = is_kept ? s3::backup_state::damaged : s3::backup_state::incomplete;
+  if (is_kept) backup.problem = chain.gap;
+  backup.extended_until = chain.until;
+  backup.segments = chain.segments.size();
+  return {};
+}
+
+error deleted_while_read(const std::string& backup) {
+  return {error_kind::not_found, "not_a_backup",
+          "the backup was deleted while it was read, probably by retention after a newer backup; repeat the command",
+          backup};
 }
 
 /// Prints its URL, and warns if it may be the backup of a node that had already lost its data.
@@ -84,6 +110,10 @@ result<std::string> latest_backup_name(remote_archive& remote, std::optional<tim
   }
   if (const auto listed = std::ranges::find(backups, newest->name, &s3::stored_backup::name); listed != backups.end()) {
     newest = s3::latest_for(backups, *listed, until);
+    if (!until && newest->name != listed->name) {  // a chain that has lost its head only seems to end earlier
+      BV_TRY(check_chain(remote.backups, *listed));
+      if (listed->problem) newest = *listed;
+    }
     if (until && newest->name != listed->name) {
       std::fprintf(stderr, "the backup for that time is %s/%s\n", remote.url.c_str(), newest->name.c_str());
       return newest->name;
@@ -181,6 +211,7 @@ const char* backup_state_name(s3::backup_state state) {
     case s3::backup_state::incomplete: return "incomplete";
     case s3::backup_state::unreadable: return "unreadable";
     case s3::backup_state::unavailable: return "unavailable";
+    case s3::backup_state::damaged: return "damaged";
   }
   return "";
 }
@@ -215,6 +246,7 @@ boost::json::object backups_as_json(const std::string& url, const std::vector<s3
       item["epoch"] = backup.epoch;
       if (!backup.region.empty()) item["region"] = backup.region;
     }
+    if (backup.state == s3::backup_state::damaged) item["restorable_until"] = to_rfc3339(backup.until());
     if (backup.problem) item["reason"] = describe(*backup.problem);
     items.push_back(std::move(item));
   }
@@ -224,10 +256,10 @@ boost::json::object backups_as_json(const std::string& url, const std::vector<s3
 }
 
 /// `scratch` is a folder of this command, which the caller deletes.
-result<storage::restore_plan> read_with_segments(const std::string& folder, const std::string& scratch,
-                                                 storage::restore_options& options, const backup_reader& read) {
-  BV_ASSIGN(const auto segments, storage::chain_reader::open(folder, options.until, options.task.cipher));
-  if (!segments) return read({folder, folder});
+result<storage::restore_plan> read_with_segments(const std::string& folder,
+                                                 const std::shared_ptr<storage::chain_reader>& segments,
+                                                 const std::string& scratch, storage::restore_options& options,
+                                                 const backup_reader& read) {
   options.extension = segments;
   options.work_folder = scratch + "/work";
   const auto contracts = scratch + "/contracts";
@@ -255,10 +287,17 @@ result<storage::restore_plan> with_backup_directory(const backup_source& source,
     BV_ASSIGN(const auto name, latest_backup_name(archive, options.until));
     folder = archive.url + "/" + name;
   }
-  if (!fs::exists(folder + "/" + storage::segments_folder, ignored)) return read({folder, folder});
-  BV_ASSIGN(const auto scratch, take_download_folder(source.restore_to, folder));
-  auto plan = read_with_segments(folder, scratch.path, options, read);
-  fs::remove_all(scratch.path, ignored);
+  const auto manifest = folder + "/" + storage::manifest_name;
+  if (folder == source.from && !fs::exists(manifest, ignored)) return read({folder, folder});
+  auto plan = [&]() -> result<storage::restore_plan> {
+    BV_ASSIGN(const auto segments, storage::chain_reader::open(folder, options.until, options.task.cipher));
+    if (!segments) return read({folder, folder});
+    BV_ASSIGN(const auto scratch, take_download_folder(source.restore_to, folder));
+    auto outcome = read_with_segments(folder, segments, scratch.path, options, read);
+    fs::remove_all(scratch.path, ignored);
+    return outcome;
+  }();
+  if (!plan && !fs::exists(manifest, ignored)) return failure(deleted_while_read(folder));
   return plan;
 }
 
@@ -294,8 +333,12 @@ result<storage::restore_plan> with_local_backup(const backup_source& source, sto
     if (name == "latest") {
       BV_ASSIGN(name, latest_backup_name(remote, options.until));
     }
-    BV_TRY(remote.backups.download(name, folder, options.task, options.until));
-    return read_with_segments(folder, download.path, options, read);
+    const auto downloaded = remote.backups.download(name, folder, options.task, options.until);
+    if (!downloaded && downloaded.error().code == "backup_damaged" && !remote.backups.has_manifest(name).value_or(true))
+      return failure(deleted_while_read(remote.url + "/" + name));
+    BV_TRY(downloaded);
+    BV_ASSIGN(const auto segments, storage::chain_reader::open(folder, options.until, options.task.cipher));
+    return segments ? read_with_segments(folder, segments, download.path, options, read) : read({folder, folder});
   }();
   const bool is_resumable = !plan && plan.error().code != "backup_damaged" && plan.error().code != "disk_full";
   if (is_resumable && std::filesystem::exists(folder, ignored))
@@ -309,8 +352,16 @@ int run_list_backups_command(const list_backups_options& options) {
   progress_line line(stderr, false);
   auto remote = open_remote_archive(options.node, options.from, line);
   if (!remote) return give_up("backups", remote.error());
-  const auto backups = remote->backups.list();
+  if (std::error_code code; std::filesystem::exists(remote->url + "/" + storage::manifest_name, code))
+    return give_up("backups",
+                   {error_kind::invalid, "bad_arguments",
+                    "the directory is a single backup, not an archive; `bv admin verify` describes it", remote->url});
+  auto backups = remote->backups.list();
   if (!backups) return give_up("backups", backups.error());
+  for (auto& backup : *backups) {
+    if (backup.state != s3::backup_state::complete) continue;
+    if (const auto checked = check_chain(remote->backups, backup); !checked) return give_up("backups", checked.error());
+  }
   if (options.json)
     print_json(backups_as_json(remote->url, *backups));
   else

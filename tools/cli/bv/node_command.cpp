@@ -253,7 +253,9 @@ int run_node_command(const node_command_options& options) {
     if (const auto credentials = s3::check_local_credentials(config->others); !credentials)
       print_error("warning: backups will fail", credentials.error());
     const auto whole = with_loaded_domains(runs, *config, print_warning);
-    const auto problems = whole ? running_node::check(*config, *whole, print_warning) : config_problems{whole.error()};
+    auto problems = whole ? running_node::check(*config, *whole, print_warning) : config_problems{whole.error()};
+    if (const auto apart = s3::check_apart(config->of<s3::settings>().url, config->node.data_dir); !apart)
+      problems.push_back(apart.error());
     if (!problems.empty()) {
       print_problem(to_text(problems));
       return exit_usage;

@@ -34,7 +34,9 @@ export function troublesOf(metrics: Metrics, recent: Rates | undefined, parked: 
 
   for (const name of metrics.where("bv_member_reached", (reached) => !reached)) tell("warn", `Node ${name} can't be reached.`, "See what another loss would mean.", cluster);
   if (free < diskFreeMin * metrics.of("bv_disk_size_bytes")) tell("warn", `The disk is nearly full: ${bytes(free)} are free.`, "Free disk space before writes fail.");
-  if (metrics.where("bv_warning", Boolean).includes("backup_failing")) tell("warn", "Backups to S3 are failing.", "The node's log has the details.");
+  if (metrics.where("bv_warning", Boolean).includes("backup_failing")) tell("warn", "Backups are failing.", "The node's log has the details.");
+  if (metrics.where("bv_warning", Boolean).includes("backup_has_more_events"))
+    tell("warn", "A backup has more events than this node, which may have lost its data.", "The node's log has the restore command.");
   if (mending > 0) tell("warn", `${counted(mending, "shard is", "shards are")} being repaired.`, "The repair needs the other nodes to be running.", cluster);
   if (parked) tell("warn", `${parked} parked.`, "Remove the cause, then redrive.", "/console/dead-letters");
   for (const [id, letters] of metrics.each("bv_connector_dead_letters"))

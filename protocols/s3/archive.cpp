@@ -256,7 +256,7 @@ result<stored_backup> archive::upload(const std::string& folder, const std::stri
                                       const std::function<result<void>()>& before_manifest) {
   BV_ASSIGN(auto manifest, storage::read_manifest(folder));
   if (manifest.chain) manifest.chain->has_head = true;
-  const auto backup = complete_backup(name, manifest);
+  auto backup = complete_backup(name, manifest);
   auto uploaded = upload_files(folder, name, manifest, task);
   if (uploaded && manifest.chain) uploaded = put_head(name, {std::nullopt, backup.time, backup.events});
   if (uploaded && before_manifest) uploaded = before_manifest();

@@ -88,6 +88,7 @@ foreach name, seconds : {
   'rest_guide_test': 120,
   'retention_test': 180,
   'rules_test': 300,
+  'run_expiry_test': 600,
   'runs_test': 300,
   's3_backup_test': 600,
   'saga_faults_test': 300,

@@ -202,7 +202,7 @@ class s3_backup_test(S3Cases, unittest.TestCase):
 
     @long_only
     def test_a_completion_without_a_result_does_not_fail_the_backup(self):
-        node = self.node().start()
+        node = self.node(BV_STORAGE_FORMAT=1).start()
         self.write_large_file(node)
         for replacement in (None, (200, " \n "), rejection(200, "ServiceUnavailable")):
             with self.subTest(replacement):

@@ -113,7 +113,7 @@ class S3Cases:
         eventually("the restored log is backed up at once", lambda: metrics_of(node)[COMPLETED] == 1, TIMEOUT_S)
 
     def write_large_file(self, node):
-        """Creates products until a file of the log has three parts. Returns their descriptions by path."""
+        """Creates products until a file of the uncompressed log has three parts. Returns their descriptions by path."""
         log, descriptions = node.folder / "data" / "log", {}
         with node.connect() as connection:
             while max(file.stat().st_size for file in log.iterdir()) < 13_000_000:
@@ -127,7 +127,7 @@ class S3Cases:
 
     @long_only
     def test_a_file_of_several_parts_is_restored(self):
-        node = self.node().start()
+        node = self.node(BV_STORAGE_FORMAT=1).start()
         descriptions = self.write_large_file(node)
         backup = self.upload(node)
         copy = self.node("copy")

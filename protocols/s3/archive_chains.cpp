@@ -35,6 +35,7 @@ result<storage::segment_chain> archive::read_chain(const std::string& name, cons
   const auto folder = key_of(name, storage::segments_folder);
   BV_ASSIGN(const auto objects, store_->list_objects(folder));
   std::vector<storage::listed_file> files;
+  files.reserve(objects.size());
   for (const auto& object : objects) files.push_back({object.key.substr(folder.size()), object.size_bytes});
   return storage::find_chain(base, head, files);
 }

@@ -25,7 +25,7 @@ class reader_progress {
   /// Call it once all growth reaches add_wanted() or add_unwanted(). The kinds of the earlier events are not known.
   void begin(const event_log& log) {
     const std::lock_guard lock(mutex_);
-    for (storage::shard_id shard{0}; shard.value < shards_.size(); ++shard.value) {
+    for (storage::shard_id shard{0}; shard.value < shards_.size(); shard = shard.next()) {
       auto& state = shards_[shard.value];
       state.wanted = std::max(state.wanted, log.end(shard));
     }
@@ -67,7 +67,7 @@ class reader_progress {
   [[nodiscard]] std::uint64_t events_behind(const event_log& log) const {
     const std::lock_guard lock(mutex_);
     std::uint64_t count = 0;
-    for (storage::shard_id shard{0}; shard.value < shards_.size(); ++shard.value) {
+    for (storage::shard_id shard{0}; shard.value < shards_.size(); shard = shard.next()) {
       const auto end = log.end(shard);
       count += end.value - std::min(end, position_of(shards_[shard.value])).value;
     }

@@ -1,5 +1,7 @@
 // Checks that need the live nodes, because the final restart would re-arm a lost timer and repair a read model; and
 // what the checkers must forget when a backup is restored.
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <chrono>
 #include <iterator>
@@ -39,8 +41,8 @@ std::vector<std::string> excessive_growth(const growth_limit& limit, const sampl
     for (const auto& [space, sum] : samples.sums) {
       const auto size = sum / samples.count, size_max = before[space] * (100 + limit.percent_max) / 100;
       if (size > size_max + limit.slack_bytes && std::ranges::count(limit.may_grow, space) == 0)
-        found.push_back(node + ": the key space " + space + " has grown from " + std::to_string(before[space]) +
-                        " to " + std::to_string(size) + " bytes");
+        found.push_back(
+            fmt::format("{}: the key space {} has grown from {} to {} bytes", node, space, before[space], size));
     }
   return found;
 }

@@ -134,6 +134,7 @@ result<void> chain_reader::apply(const std::string& copy, const backup_task& tas
 
 result<void> chain_reader::apply_segments(log_db* log, const backup_task& task, const batch_watcher& see) {
   std::vector<restored_shard> ends;
+  ends.reserve(base_.shards.size());
   for (const auto& shard : base_.shards) ends.push_back({shard.last, shard.last_offset, shard.last_term});
   cuts_.clear();
   pace at(task);
@@ -174,9 +175,8 @@ result<void> chain_reader::apply_cursors(log_db& log) const {
 }
 
 result<chain_reader::cursor_map> chain_reader::cursors_after(std::size_t count) const {
-  auto first = count;
-  while (first > 0 && !cuts_[--first].has_all_cursors) {
-  }
+  auto first = count > 0 ? count - 1 : 0;
+  while (first > 0 && !cuts_[first].has_all_cursors) --first;
   cursor_map cursors;
   for (auto i = first; i < count; ++i) {
     BV_ASSIGN(const auto segment, read(cuts_[i].segment));

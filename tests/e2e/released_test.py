@@ -43,7 +43,7 @@ class released_test(unittest.TestCase):
                     node.start()
                     kept = json.loads(path.with_name(path.name.replace(".tar.xz", ".json")).read_text())
                     self.compare(node, kept)
-                    self.finish_sagas(node, kept)
+                    (self.finish_sagas if path.parent.name == "1" else self.approve_waiting_saga)(node, kept)
                     self.go_on(node)
                 finally:
                     node.close()

@@ -21,7 +21,7 @@ class two_model_query final : public runtime::observed_query {
   }
   result<bytes> answer_observed(bytes_view parameters, const runtime::asking&, std::string_view,
                                 const observer& on_use) const override {
-    const auto sum = node_.projection_of("sums")->get("a").value().value_or("");
+    auto sum = node_.projection_of("sums")->get("a").value().value_or("");
     if (parameters.empty()) return sum;
     on_use(*node_.projection_of("sequence"));
     return sum + ":" + sequence_of(node_);

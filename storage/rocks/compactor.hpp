@@ -31,7 +31,7 @@ class log_compactor {
   void on_appended(shard_id shard, std::size_t size_bytes);
   /// As journal::replace().
   result<void> replace(shard_id shard, std::vector<log_entry> batches);
-  /// Whoever changes stored batches in another way holds this meanwhile.
+  /// Other code that changes stored batches must hold this lock.
   [[nodiscard]] std::unique_lock<std::mutex> exclude() { return std::unique_lock(rewriting_); }
   /// Waits for the current step.
   void stop();

@@ -223,6 +223,7 @@ class folder_archive_test(ArchiveCases, unittest.TestCase):
         with ThreadPoolExecutor() as pool:
             command = pool.submit(self.admin, "restore", "--from", chain, "--data-dir", self.folder / "new", code=1)
             eventually("the restore has begun", lambda: list(self.folder.glob("new*")))
+            (chain / "manifest.json").unlink()  # retention deletes the manifest first
             shutil.rmtree(chain)
             with open(pipe, "r+b", buffering=0):
                 self.assertRegex(command.result(), "deleted while it was read.*retention.*repeat the command")

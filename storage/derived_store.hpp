@@ -89,6 +89,11 @@ class derived_store {
   /// Replaces the entity's snapshot, unless one of another batch has been taken meanwhile.
   virtual result<void> replace_snapshot(shard_id shard, const entity_key& entity, const snapshot& smaller) = 0;
 
+  /// Removes the shard's entities, snapshots and timers; through() is 0 afterwards. Durable when it returns.
+  virtual result<void> drop_shard(shard_id /*shard*/) {
+    return failure(error_kind::internal, "not_allowed", "this store cannot drop a shard");
+  }
+
   /// Nothing if the entity never had a record.
   virtual result<std::optional<entity_row>> find(shard_id shard, const entity_key& entity) = 0;
 

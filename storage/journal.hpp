@@ -99,6 +99,13 @@ class journal {
   /// Forgets everything up to and including `through` (retention), in whole segments: may keep more.
   virtual result<void> drop_prefix(shard_id shard, log_index through) = 0;
 
+  /// Removes the shard's whole log, and its cursors under `replication/` and `retention/` except `replication/feed/`
+  /// and `replication/stamp_`. The term and the vote stay, and the next append has index 1. Nothing may be in flight for
+  /// the shard. All or nothing, and durable when it returns, as are the cursors that were written before.
+  virtual result<void> drop_shard(shard_id /*shard*/) {
+    return failure(error_kind::internal, "not_allowed", "this journal cannot drop a shard");
+  }
+
   /// Batches from `from` on, at least one if there is one, until `size_bytes_max` is reached. Durable ones
   /// only. Error `offset_dropped` (kind not_found) if `from` is before the first kept; it names the first.
   /// A range record may begin before `from`, or before the end of the previous entry.

@@ -25,6 +25,7 @@ entry entry_of(feature what) {
     case feature::replica_changes: return {"replica_changes", 7};
     case feature::log_ranges: return {"log_ranges", 7};
     case feature::run_expiry: return {"run_expiry", 7};
+    case feature::partial_copies: return {"partial_copies", 7};
   }
   BV_ASSERT(false, "a feature has no level");
   return {};

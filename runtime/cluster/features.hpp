@@ -25,6 +25,7 @@ enum class feature : std::uint8_t {
   replica_changes,  ///< the membership has the event `replicasChanged`
   log_ranges,       ///< data format 2: the log has range records, and is stored in compressed blocks
   run_expiry,       ///< saga runs before a shard's horizon do not exist (storage/expiry.hpp)
+  partial_copies,   ///< a shard's log can be on its voters only; other nodes use feeds and calls (ADR 0064)
 };
 
 /// The level from which on it is understood. Levels ascend and are never taken back.

@@ -198,6 +198,16 @@ decision on(const state& now, const set_replicas& cmd, const context& ctx) {
   return std::move(change).end();
 }
 
+decision on(const state& now, const set_copies& cmd, const context& ctx) {
+  if (cmd.partial == now.partial) return std::vector<event>{};
+  for (const auto& member : now.nodes)
+    if (member.feature_level < level_of(feature::partial_copies))
+      return failure(error_kind::unavailable, "cluster_upgrading",
+                     "node " + member.name +
+                         " is not known to support partial copies: upgrade it, or retry if it has just started");
+  return std::vector<event>{copies_changed{cmd.partial, ctx.now}};
+}
+
 decision on(const state& now, const prefer& wish, const context& about) {
   if (wish.shard >= now.shards.size())
     return unknown("unknown_shard", "the shard must be between 0 and " + std::to_string(now.shards.size() - 1),
@@ -305,6 +315,10 @@ void apply(state& to, const placed& fact) {
 void apply(state& to, const settled& fact) { to.shards.at(fact.shard).settled = true; }
 void apply(state& to, const balancing& fact) { to.balancing = fact.on; }
 void apply(state& to, const replicas_changed& fact) { to.replicas = fact.replicas; }
+void apply(state& to, const copies_changed& fact) {
+  to.partial = fact.partial;
+  unsettle(to);
+}
 void apply(state& to, const removed& fact) {
   std::erase_if(to.nodes, [&](const node& one) { return one.id == fact.id; });
   to.removed.push_back(fact.id);

@@ -81,6 +81,7 @@ std::optional<wished_seats> seats_of(const members::state& cluster, storage::sha
   if (shard.value >= cluster.shards.size()) return std::nullopt;
   const auto& place = cluster.shards[shard.value];
   wished_seats wished{.voters = place.voters, .followers = {}, .revision = place.revision, .settled = place.settled};
+  if (cluster.partial) return wished;
   for (const auto& one : cluster.nodes) {
     if (one.standing == members::standing::leaving && mutated("leaving-node-cut-off")) continue;
     if (one.standing != members::standing::parting && std::ranges::find(place.voters, one.id) == place.voters.end())

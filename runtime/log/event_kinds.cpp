@@ -1,6 +1,7 @@
 #include "runtime/log/event_kinds.hpp"
 
 #include <algorithm>
+#include <cstring>
 
 namespace bv::runtime {
 
@@ -20,6 +21,18 @@ event_kinds event_kinds::all() {
   event_kinds made;
   made.words_.fill(~std::uint64_t{0});
   return made;
+}
+
+std::string event_kinds::to_bytes() const {
+  std::string data(sizeof words_, '\0');
+  std::memcpy(data.data(), words_.data(), sizeof words_);
+  return data;
+}
+
+event_kinds event_kinds::from_bytes(std::string_view data) {
+  auto kinds = all();
+  if (data.size() == sizeof words_) std::memcpy(kinds.words_.data(), data.data(), sizeof words_);
+  return kinds;
 }
 
 event_kinds event_kinds::of(std::span<const event_interest> interests) {

@@ -16,6 +16,7 @@ struct event_interest {
   std::string type;
   std::vector<std::uint16_t> ordinals = {};
   [[nodiscard]] bool wants(std::string_view of_type, std::uint16_t ordinal) const;
+  friend bool operator==(const event_interest&, const event_interest&) = default;
 };
 
 /// True if one of the interests wants it; no interests want everything.
@@ -45,6 +46,10 @@ class event_kinds {
   static event_kinds all();
   /// Of what interests are made; all() for none.
   static event_kinds of(std::span<const event_interest> interests);
+
+  /// For another node. Data of another size is read as all().
+  [[nodiscard]] std::string to_bytes() const;
+  static event_kinds from_bytes(std::string_view data);
 
   [[nodiscard]] bool may_share(const event_kinds& with) const {
     return filter_overlaps(0, with) && filter_overlaps(filter_words, with);

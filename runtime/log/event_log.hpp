@@ -85,7 +85,14 @@ struct borrowed_page {
 };
 borrowed_page borrowed_from(event_page page);
 
+/// Whether a read has to be repeated because its events are on their way from another node.
+inline bool is_pending(const error& why) { return why.code == "log_pending"; }
+
 /// Committed events in order, for everything that follows the log. Threads: any; read() may touch the disk.
+///
+/// A read of a shard that the node does not hold may need another node (ADR 0064). It then waits, and can fail with
+/// `shard_unavailable`. On a thread that must not wait it fails with `log_pending` instead, and the handlers of follow()
+/// are called when the same read is worth repeating. Both errors are of kind `unavailable`.
 class event_log {
  public:
   virtual ~event_log() = default;
@@ -118,6 +125,9 @@ class event_log {
   /// Whether this node leads the shard: of those who act on its events, the ones here are to do it. Elsewhere they only
   /// keep up.
   virtual bool led_here(storage::shard_id) const { return true; }
+  /// Whether the shard's log and entity index are on this node. When it changes, the handlers of follow() are called
+  /// with all kinds. The files of a shard are removed only after it has become false.
+  virtual bool holds(storage::shard_id) const { return true; }
   /// All events of one entity after a version, oldest first, at most `count_max`.
   virtual result<std::vector<logged_event>> history(const entity_key& entity, std::uint64_t after_version,
                                                     std::size_t count_max) = 0;

@@ -46,6 +46,7 @@ class log_source;
 class mirror;
 class pending_events;
 class read_model_control;
+class shard_calls;
 class tracer;
 struct log_check_options;
 struct log_check_report;
@@ -80,6 +81,8 @@ struct cluster_options {
   std::function<void(const error&)> on_expelled = [](const error&) {};
   /// Answers a survey that has a `facts_request`. Called on any thread; must not block. May be empty.
   std::function<std::string(std::uint64_t facts_request)> facts = {};
+  /// Whether a thread that runs no actors may wait for another node. The simulator has no such thread.
+  bool may_wait_for_peers = false;
 };
 
 struct node_options {
@@ -170,6 +173,8 @@ class node {
   [[nodiscard]] const membership* members() const;
   /// Likewise.
   gossip* others();
+  /// Likewise.
+  shard_calls* calls();
   /// Also works if the node is alone.
   ephemeral_channel& ephemeral();
 

@@ -99,6 +99,11 @@ class shard_member final : private replication::transport {
   void on_content(node_id, const frames::closed&) {}
   void on_content(node_id, const frames::interest&) {}
   void on_content(node_id, const frames::ephemeral&) {}
+  void on_content(node_id, const frames::subscribe&) {}
+  void on_content(node_id, const frames::feed&) {}
+  void on_content(node_id, const frames::call&) {}
+  void on_content(node_id, const frames::reply&) {}
+  void on_content(node_id, const frames::known_members&) {}
   /// Why a request of another node is not for this shard, here and now.
   result<void> admit(const entity_key& who);
   void answer(node_id to, std::uint64_t number, frames::outcome outcome);

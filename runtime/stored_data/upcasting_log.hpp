@@ -49,6 +49,7 @@ class upcasting_log final : public event_log {
     return stored_.follow(with_conversions(std::move(grown)));
   }
   bool led_here(storage::shard_id shard) const override { return stored_.led_here(shard); }
+  bool holds(storage::shard_id shard) const override { return stored_.holds(shard); }
   result<storage::event_offset> end_of_epoch(storage::shard_id shard, std::uint64_t epoch) override {
     return stored_.end_of_epoch(shard, epoch);
   }

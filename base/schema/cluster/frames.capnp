@@ -171,6 +171,7 @@ struct AskEnd {
 struct End {
   number @0 :UInt64;
   committed @1 :UInt64 $Bv.doc("The index of the last committed batch, at least.");
+  excluded @2 :Bool $Bv.doc("The group's newest configuration is committed, and does not have the requester.");
 }
 
 # Whether the sender should be given the lead of the shard. Until it says yes on a link, it should not: what its decisions look up
@@ -218,6 +219,54 @@ struct Ephemeral {
   payload @1 :Data;
 }
 
+# Starts, repeats or ends the feed of a shard. The replica responds with a Feed. See runtime/partial/feed_source.hpp.
+struct Subscribe {
+  ends @0 :Bool;
+  after @1 :UInt64 $Bv.doc("The last offset that the subscriber has.");
+  filterNumber @2 :UInt64 $Bv.doc("Identifies the filter. Never 0.");
+  filter @3 :Data $Bv.doc("Empty if a part of this replica has had that number.");
+}
+
+struct FeedPart {
+  shard @0 :UInt16;
+  held @1 :Bool $Bv.doc("Otherwise the subscription has ended, and only the leader is set.");
+  leader @2 :UInt64 $Bv.doc("As known to the sender; 0 if none.");
+  index @3 :UInt64 $Bv.doc("No batch up to this index has an event after `through`.");
+  stampNs @4 :Int64 $Bv.doc("Of the newest batch with records.");
+  after @5 :UInt64;
+  through @6 :UInt64;
+  filterNumber @7 :UInt64 $Bv.doc("0 if the sender does not have the filter.");
+  skips @8 :Bool $Bv.doc("The part has no events, whatever the filter is.");
+  kinds @9 :Data $Bv.doc("Of all events up to `through`, including the filtered ones.");
+  events @10 :Data;
+}
+
+struct Feed {
+  epoch @0 :UInt64;
+  parts @1 :List(FeedPart);
+}
+
+# See runtime/partial/shard_calls.hpp.
+struct Call {
+  number @0 :UInt64;
+  service @1 :Text;
+  atLeast @2 :UInt64 $Bv.doc("The index up to which the replica must have applied the shard.");
+  request @3 :Data;
+}
+
+struct Reply {
+  number @0 :UInt64;
+  applied @1 :UInt64 $Bv.doc("The response reflects no batch after this index.");
+  response @2 :Data;
+  failure @3 :Failure $Bv.doc("Its code is empty if the call succeeded.");
+}
+
+# Spreads the membership to nodes that do not hold its shard. A node that has a later version responds with it.
+struct KnownMembers {
+  version @0 :UInt64;
+  state @1 :Data $Bv.doc("Empty if the sender only compares versions.");
+}
+
 struct Content {
   union {
     replication @0 :Replication.Body;
@@ -237,6 +286,11 @@ struct Content {
     closed @14 :Closed;
     interest @15 :Interest;
     ephemeral @16 :Ephemeral;
+    subscribe @17 :Subscribe;
+    feed @18 :Feed;
+    call @19 :Call;
+    reply @20 :Reply;
+    knownMembers @21 :KnownMembers;
   }
 }
 

@@ -54,6 +54,7 @@ struct State $Bv.doc("The cluster's nodes and shard placements.") $Bv.scope("clu
   shards @3 :List(Place) $Bv.doc("Indexed by shard number.");
   balancing @4 :Bool $Bv.doc("Voters and leaders are being rebalanced.");
   removed @5 :List(UInt64) $Bv.internal $Bv.doc("IDs of permanently removed nodes, oldest first.");
+  partial @6 :Bool $Bv.doc("A shard's log is on its voters only. Otherwise every node has a copy.");
 }
 
 struct Found {
@@ -76,6 +77,7 @@ struct SetReplicas {
   replicas @0 :UInt16 $Bv.min(1) $Bv.max(7);
   fewerReplicas @1 :Bool $Bv.doc("Confirms a decrease.");
 }
+struct SetCopies { partial @0 :Bool; }
 struct Prefer { shard @0 :UInt16; name @1 :Text; }
 struct Lose { id @0 :UInt64; }
 struct Regain { id @0 :UInt64; featureLevel @1 :UInt32; address @2 :Text $Bv.maxLength(300); }
@@ -117,6 +119,7 @@ struct Command {
     setReplicas @11 :SetReplicas $Bv.internal
         $Bv.doc("Changes the number of voters per shard, a few shards at a time.")
         $Bv.rejects([.tooFewNodes, .fewerReplicas]);
+    setCopies @12 :SetCopies $Bv.internal $Bv.doc("Chooses whether nodes keep copies of the shards on which they do not vote.");
   }
 }
 
@@ -136,6 +139,8 @@ struct Balancing { on @0 :Bool; at @1 :Int64 $Bv.instant; }
 struct Removed { id @0 :UInt64; name @1 :Text; at @2 :Int64 $Bv.instant; }
 struct ReplicasChanged { replicas @0 :UInt16; at @1 :Int64 $Bv.instant; }
 
+struct CopiesChanged { partial @0 :Bool; at @1 :Int64 $Bv.instant; }
+
 struct Event {
   union {
     founded @0 :Founded;
@@ -147,5 +152,6 @@ struct Event {
     balancing @6 :Balancing;
     removed @7 :Removed;
     replicasChanged @8 :ReplicasChanged;
+    copiesChanged @9 :CopiesChanged;
   }
 }

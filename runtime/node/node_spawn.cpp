@@ -152,9 +152,18 @@ void node::parts::spawn_time_closer() {
   const auto announce_commit = [this](node_id requester, storage::shard_id shard) {
     caf::anon_send(mailer.shards[shard.value], peer_frame{requester, frames::ask_closed{}, false, {}});
   };
+  stamp_bound::environment bound{store.log.get(), {}, {}};
+  if (links) {
+    bound.is_needed = [this] { return log.stamps().voter_count_min() < who->now()->state.nodes.size(); };
+    recoverers.push_back(system.spawn<recovery_actor>(store, log, options.bounds));
+    bound.in_background = [worker = recoverers.back()](std::function<void()> work) {
+      caf::anon_send(worker, background_work{{}, std::move(work)});
+    };
+  }
   closer = system.spawn<time_closer>(log.stamps(), links ? &*links : nullptr, fetch_commit,
                                      read_barrier::environment{std::bind_front(&parts::level, this), announce_commit,
-                                                               derive_seed(options.seed, "barrier")});
+                                                               derive_seed(options.seed, "barrier")},
+                                     std::move(bound));
   if (!links) return;
   links->stamp_with(log.stamps().clock(), closer);
   links->watch(closer);

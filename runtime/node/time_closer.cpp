@@ -1,5 +1,7 @@
 #include "runtime/node/time_closer.hpp"
 
+#include <algorithm>
+#include <limits>
 #include <utility>
 
 #include "runtime/mail_back.hpp"
@@ -8,12 +10,23 @@
 namespace bv::runtime {
 
 time_closer::time_closer(caf::actor_config& config, stamp_tracker& stamps, shard_links* links,
-                         commit_fetcher fetch_commit, read_barrier::environment barriers)
+                         commit_fetcher fetch_commit, read_barrier::environment barriers,
+                         stamp_bound::environment bound)
     : mailed_actor(config),
       stamps_(stamps),
       links_(links),
       self_(links ? links->self().node : node_id{}),
-      fetch_commit_(std::move(fetch_commit)) {
+      fetch_commit_(std::move(fetch_commit)),
+      needs_bound_(std::move(bound.is_needed)),
+      bound_(
+          *bound.journal,
+          [this, in_background = std::move(bound.in_background)](auto work, auto done) {
+            in_background([work = std::move(work), finish = mail_back(*this, std::move(done))] {
+              work();
+              finish();
+            });
+          },
+          [this] { on_bound_raised(); }) {
   if (links_) barrier_.emplace(*this, stamps_, *links_, std::move(barriers));
 }
 
@@ -123,14 +136,30 @@ void time_closer::request_reports() {
 
 void time_closer::on_request(node_id requester, const frames::ask_closed& request) {
   const timestamp time{request.time_ns};
-  const auto respond = [this, requester, time] {
-    if (requester == self_) return on_report(self_, stamps_.promise(time));
-    links_->send(requester, {}, stamps_.promise(time));
-  };
+  const auto respond = [this, requester, time] { send_report(requester, time); };
   // A batch that cannot commit must not withhold this node's terms from the leaders of the other shards.
   if (request.repeated) return respond();
   stamps_.clock().observe(time);
   settling_[requester] = stamps_.when_settled(time, mail_back(*this, respond));
+}
+
+void time_closer::send_report(node_id requester, timestamp time) {
+  auto report = stamps_.promise(time);
+  if (needs_bound_()) {
+    bound_.renew(stamps_.clock().latest());
+    // A restart would forget the promise, so this node's terms confirm no leader yet. Its own leadership would end with
+    // the restart, and is reported at once: a slow disk here then delays nothing that the other voters can confirm.
+    if (!bound_.covers(time)) {
+      std::ranges::fill(report.terms, std::numeric_limits<std::uint64_t>::max());
+      awaiting_bound_[requester] = time;
+    }
+  }
+  if (requester == self_) return on_report(self_, std::move(report));
+  links_->send(requester, {}, std::move(report));
+}
+
+void time_closer::on_bound_raised() {
+  for (const auto& [requester, time] : std::exchange(awaiting_bound_, {})) send_report(requester, time);
 }
 
 void time_closer::on_report(node_id reporter, frames::closed report) {

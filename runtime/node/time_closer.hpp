@@ -5,6 +5,7 @@
 
 #include "runtime/mailed_actor.hpp"
 #include "runtime/order/closing_round.hpp"
+#include "runtime/order/stamp_bound.hpp"
 #include "runtime/order/stamp_tracker.hpp"
 #include "runtime/progress/read_barrier.hpp"
 #include "runtime/replicas/shard_links.hpp"
@@ -40,7 +41,7 @@ class time_closer final : public mailed_actor {
 
   /// `links` is null on a single node, which needs no rounds.
   time_closer(caf::actor_config& config, stamp_tracker& stamps, shard_links* links, commit_fetcher fetch_commit,
-              read_barrier::environment barriers);
+              read_barrier::environment barriers, stamp_bound::environment bound);
 
   caf::behavior make_behavior() override;
   void on_exit() override;
@@ -63,6 +64,8 @@ class time_closer final : public mailed_actor {
   void begin_round();
   void request_reports();
   void on_request(node_id requester, const frames::ask_closed& request);
+  void send_report(node_id requester, timestamp time);
+  void on_bound_raised();
   void on_report(node_id reporter, frames::closed report);
   void fetch_commits();
   void start_interval();
@@ -75,6 +78,9 @@ class time_closer final : public mailed_actor {
   const node_id self_;
   const commit_fetcher fetch_commit_;
   std::optional<read_barrier> barrier_;  ///< in a cluster
+  const std::function<bool()> needs_bound_;
+  stamp_bound bound_;
+  std::map<node_id, timestamp> awaiting_bound_;  ///< by requester
   timestamp wanted_, urgent_;
   std::optional<closing_round> round_;
   bool repeated_ = false, fetched_ = false;  ///< of the current round

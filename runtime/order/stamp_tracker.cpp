@@ -89,6 +89,11 @@ timestamp stamp_tracker::closed() const {
   return closed_locked();
 }
 
+std::size_t stamp_tracker::voter_count_min() const {
+  const std::lock_guard lock(mutex_);
+  return std::ranges::min_element(shards_, {}, [](const auto& state) { return state.voters.size(); })->voters.size();
+}
+
 log_cut stamp_tracker::committed() const {
   const std::lock_guard lock(mutex_);
   log_cut cut{.time = newest_, .causal = false};

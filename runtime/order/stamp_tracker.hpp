@@ -54,6 +54,8 @@ class stamp_tracker {
 
   [[nodiscard]] bool causal() const;
   [[nodiscard]] timestamp closed() const;
+  /// Of the shard with the fewest. 0 if this node does not know the voters of some shard.
+  [[nodiscard]] std::size_t voter_count_min() const;
   /// What this node has committed, with the greatest stamp in it.
   [[nodiscard]] log_cut committed() const;
 

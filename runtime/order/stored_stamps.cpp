@@ -1,6 +1,7 @@
 #include "runtime/order/stored_stamps.hpp"
 
 #include "base/mutation.hpp"
+#include "runtime/order/stamp_bound.hpp"
 #include "storage/backup/restore_point.hpp"
 #include "storage/batch.hpp"
 
@@ -80,6 +81,7 @@ timestamp aging_since(storage::journal& journal, storage::shard_id shard, const 
 void load_stamps(stamp_tracker& stamps, storage::store& store) {
   if (const auto floor = store.log->read_cursor(stamp_floor_cursor, {}))
     stamps.clock().observe({static_cast<std::int64_t>(floor->value)});
+  stamps.clock().observe(read_stamp_bound(*store.log));
   const auto shard_count = stamps.committed().last.size();
   for (std::size_t i = 0; i < shard_count; ++i) {
     const storage::shard_id shard{static_cast<std::uint16_t>(i)};

@@ -7,8 +7,8 @@
 /// What has to be read from the journal to work with stamps.
 namespace bv::runtime {
 
-/// At a start: sets the clock past the end of each log, and tells the tracker what is committed. A batch that cannot be
-/// read is left to the shard, which reports or repairs it.
+/// At a start: sets the clock past the stamp_bound and the end of each log, and tells the tracker what is committed.
+/// A batch that cannot be read is left to the shard, which reports or repairs it.
 void load_stamps(stamp_tracker& stamps, storage::store& store);
 
 /// Makes every later start stamp past `time`, although no batch may have that stamp.

@@ -1,9 +1,11 @@
 // How a node comes up: its folder, its seat in the cluster, its actors, the ways in; and what follows once it serves.
 #include <algorithm>
+#include <thread>
 #include <utility>
 
 #include "protocols/edge/ids.hpp"
 #include "protocols/services/settings.hpp"
+#include "runtime/order/stamp_bound.hpp"
 #include "sagas/engine/http/callback.hpp"
 #include "storage/rocks/files/directory_check.hpp"
 #include "storage/usage/store_sizes.hpp"
@@ -212,6 +214,8 @@ result<void> running_node::parts::make_node() {
       check_retention(options.retention.rules, options.aggregates, options.projections, options.bounds.remember_for));
   if (region) BV_TRY(region->site().configure(options));
   disk_usage.emplace(store, options.shards, config.node.data_dir, options.retention.rules, time);
+  const auto until_bound = runtime::time_until_stamp_bound(*store.log, time.now());
+  std::this_thread::sleep_for(until_bound);  // tidy-allow: sleep: the clock itself has to advance, by at most a second
   node = std::make_unique<runtime::node>(actors.system(), store, time, std::move(options));
   if (region) {
     region->site().attach(*node);

@@ -111,6 +111,7 @@ result<chaos_options> understand(const chaos_command_options& asked) {
                      .clients = asked.clients,
                      .folder = {},
                      .replay = {}};
+  made.is_partial = asked.copies == "replicas";
   BV_ASSIGN(made.network, network_of(asked));
   BV_ASSIGN(made.kinds, kinds_of(asked, made.network));
   const bool counted = asked.kills + asked.partitions > 0;
@@ -123,6 +124,7 @@ result<chaos_options> understand(const chaos_command_options& asked) {
                 " --shards " + std::to_string(made.shards) + " --clients " + std::to_string(made.clients) +
                 " --network " + (made.network == network_kind::loopback ? "loopback" : "namespaces") + " --faults ";
   for (const auto kind : made.kinds) (made.replay += kind == made.kinds.front() ? "" : ",") += name_of(kind);
+  if (made.is_partial) made.replay += " --copies replicas";
   if (made.kills > 0) made.replay += " --kills " + std::to_string(made.kills);
   if (made.partitions > 0) made.replay += " --partitions " + std::to_string(made.partitions);
   if (!counted) made.replay += " --seconds " + std::to_string(made.lasts.count());

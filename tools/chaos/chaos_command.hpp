@@ -19,6 +19,7 @@ struct chaos_command_options {
   std::string report_file;                               ///< the JSON report goes there too
   std::string policy;  ///< the explorer's state directory; empty: a schedule chooses the faults
   std::uint32_t max_faults = 0, max_outage_ms = 0;  ///< for a policy; 0: the default
+  std::string copies = "all";                       ///< as `[cluster] copies`
   bool json = false;
 };
 

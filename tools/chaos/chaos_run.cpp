@@ -77,6 +77,9 @@ class chaos_run {
     report_.violations.push_back({std::move(invariant), std::move(what), wall_now()});
   }
   void broken(std::string invariant, const error& why) { broken(std::move(invariant), why.message); }
+  [[nodiscard]] std::uint16_t replicas() const {
+    return options_.is_partial ? std::uint16_t{3} : static_cast<std::uint16_t>(options_.nodes);
+  }
   [[nodiscard]] bool wants(fault_kind kind) const {
     return std::ranges::find(options_.kinds, kind) != options_.kinds.end();
   }
@@ -98,9 +101,10 @@ result<void> chaos_run::prepare() {
                                   .program = {},
                                   .names = names_,
                                   .shards = options_.shards,
-                                  .replicas = static_cast<std::uint16_t>(options_.nodes)};
-  report_.machinery =
-      fmt::format("{} nodes, {} shards on all of them, {} clients", options_.nodes, options_.shards, options_.clients);
+                                  .replicas = replicas(),
+                                  .is_partial = options_.is_partial};
+  report_.machinery = fmt::format("{} nodes, {} shards on {} of them, {} clients", options_.nodes, options_.shards,
+                                  options_.is_partial ? "three" : "all", options_.clients);
   if (options_.network == network_kind::namespaces) {
     BV_ASSIGN(auto network, network_lab::make(names_));
     network_.emplace(std::move(network));
@@ -282,6 +286,9 @@ void chaos_run::judge_all() {
         all.breaches.push_back({std::string(invariant), what, all.ended});
       });
   if (!logs) return broken("log_sound", logs.error());
+  for (std::size_t shard = 0; shard < logs->copies.size(); ++shard)
+    if (logs->copies[shard] < replicas())
+      broken("replicas_agree", fmt::format("shard {} is on only {} disks", shard, logs->copies[shard]));
   report_.records = logs->records.size();
   report_.invariants = judged_invariants();
   for (auto& one : judge(std::move(all), *std::move(logs))) report_.violations.push_back(std::move(one));

@@ -27,6 +27,7 @@ struct chaos_options {
   std::string replay;                      ///< for the report
   std::optional<sim::policy> policy = {};  ///< chooses the faults, in place of a schedule
   stop_limits limits = {};                 ///< of the policy
+  bool is_partial = false;                 ///< three nodes store each shard
 };
 
 /// Starts nodes, puts load on them, lets faults strike, heals, waits until all is at rest, and judges. `tell` gets

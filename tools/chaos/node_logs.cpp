@@ -1,5 +1,7 @@
 #include "tools/chaos/node_logs.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <filesystem>
 #include <map>
@@ -12,6 +14,7 @@
 #include "sim/observe/breach.hpp"
 #include "sim/plan/playbook.hpp"
 #include "sim/world/batch_records.hpp"
+#include "storage/directory/held_shards.hpp"
 #include "storage/store.hpp"
 
 namespace bv::chaos {
@@ -25,6 +28,11 @@ struct batch_mark {
   std::string holds;  ///< the first of its records; empty: replication's own
   /// The nodes were told to stop only when all had it; what a cluster writes about itself goes on until the end.
   bool waited = true;
+};
+
+struct shard_copy {
+  std::uint16_t node = 0;
+  std::vector<batch_mark> marks;
 };
 
 std::string text_of(const sim::observed_record& one) {
@@ -41,7 +49,9 @@ std::vector<const schema::aggregate_contract*> all_contracts() {
 class log_reader {
  public:
   log_reader(std::uint16_t shards, bool level, const disagreement& tell)
-      : shards_(shards), level_(level), contracts_(all_contracts()), tell_(tell), first_(shards) {}
+      : shards_(shards), level_(level), contracts_(all_contracts()), tell_(tell), first_(shards) {
+    logs_.copies.resize(shards);
+  }
 
   result<void> add(const std::string& data_dir) {
     // Opened to be read: what is derived is left as the node left it.
@@ -49,10 +59,12 @@ class log_reader {
               storage::open_rocks_store(
                   {.folder = data_dir, .shards = shards_, .catches_up = false, .on_commit = {}, .on_note = {}}));
     for (std::uint16_t shard = 0; shard < shards_; ++shard) {
+      BV_ASSIGN(const bool is_held, storage::holds_shard(*opened.log, storage::shard_id{shard}));
+      if (!is_held) continue;
       std::vector<batch_mark> marks;
       BV_TRY(read(opened, storage::shard_id{shard}, marks));
-      if (node_ == 0)
-        first_[shard] = std::move(marks);
+      if (logs_.copies[shard]++ == 0)
+        first_[shard] = {node_, std::move(marks)};
       else
         compare(shard, marks);
     }
@@ -76,7 +88,7 @@ class log_reader {
         });
         marks.push_back({entry.index.value, hash64(entry.data),
                          records.empty() ? std::string() : text_of(records.front()), told != records.end()});
-        if (node_ > 0) continue;
+        if (logs_.copies[shard.value] > 0) continue;
         // A batch is committed as one, and not before the last of it was decided.
         timestamp committed_at;
         for (const auto& one : records) committed_at = std::max(committed_at, one.decided_at);
@@ -91,7 +103,8 @@ class log_reader {
   }
 
   void compare(std::uint16_t shard, const std::vector<batch_mark>& here) {
-    const auto& there = first_[shard];
+    const auto& there = first_[shard].marks;
+    const auto owners = sim::node_name(first_[shard].node) + "'s";
     const auto say = [&](const batch_mark& one, const std::string& wrong) {
       tell_(sim::breach::replicas_agree, sim::node_name(node_) + " shard " + std::to_string(shard) + " batch " +
                                              std::to_string(one.index) + " " + wrong + ": " + one.holds);
@@ -100,13 +113,13 @@ class log_reader {
     for (std::size_t i = 0; i < common; ++i) {
       const bool same = here[i].index == there[i].index && here[i].hash == there[i].hash;
       if (!same && !(here[i].holds.empty() && there[i].holds.empty()))
-        return say(here[i].holds.empty() ? there[i] : here[i], "differs from n1's");
+        return say(here[i].holds.empty() ? there[i] : here[i], "differs from " + owners);
     }
     if (!level_) return;
     for (auto i = common; i < here.size(); ++i)
-      if (here[i].waited) return say(here[i], "is not on n1's disk");
+      if (here[i].waited) return say(here[i], fmt::format("is not on {} disk", owners));
     for (auto i = common; i < there.size(); ++i)
-      if (there[i].waited) return say(there[i], "is not on its disk, and is on n1's");
+      if (there[i].waited) return say(there[i], "is not on its disk, and is on " + owners);
   }
 
   result<void> read_tables(storage::store& from) {
@@ -120,7 +133,7 @@ class log_reader {
         rows.emplace(key, value);
         return true;
       }));
-      if (node_ == 0) tables_[name] = rows;
+      tables_.try_emplace(name, rows);
       logs_.read_models.push_back({node_, name, std::move(rows), tables_[name]});
     }
     return {};
@@ -131,7 +144,7 @@ class log_reader {
   const std::vector<const schema::aggregate_contract*> contracts_;
   const disagreement& tell_;
   std::uint16_t node_ = 0;
-  std::vector<std::vector<batch_mark>> first_;  ///< the first node's, by shard
+  std::vector<shard_copy> first_;  ///< by shard
   std::map<std::string, sim::read_model_rows> tables_;
   node_logs logs_;
 };

@@ -54,6 +54,7 @@ std::string config_of(const cluster_options& options, const std::vector<node_pla
       seeds += (seeds.empty() ? "" : ", ") + quoted(one.host + ":" + std::to_string(one.cluster_port));
     text += "listen = " + quoted(place.host + ":" + std::to_string(place.cluster_port)) + "\nseeds = [" + seeds + "]\n";
     text += "replicas = " + std::to_string(options.replicas) + "\n";
+    if (options.is_partial) text += "copies = \"replicas\"\n";
     text += "certificate = " + quoted("../certs/" + name + ".crt") + "\nkey = " + quoted("../certs/" + name + ".key") +
             "\n";
     text += "authority = \"../ca/ca.crt\"\n";

@@ -75,6 +75,7 @@ struct cluster_options {
   std::vector<std::string> names{"a", "b", "c"};  ///< one alone is no cluster
   std::uint16_t shards = 16;
   std::uint16_t replicas = 3;        ///< not more than there are nodes
+  bool is_partial = false;           ///< only its replicas store a shard
   std::vector<node_place> places{};  ///< by name; empty: on the loopback, on ports that are kept for them
   bool sample_data = false;          ///< the first node puts it in
   std::string log_level = "info";

@@ -36,9 +36,11 @@ void add_chaos_commands(CLI::App& app, invocation& call) {
                    "Any of kill,pause,partition,one-way,loss,delay,disk-full; default: all that are available");
   made->add_option("--network", asked->network,
                    "namespaces (root, iproute2, nftables) or loopback (kill and pause; as root also disk-full)");
-  made->add_option("--nodes", asked->nodes, "Number of nodes; each is a voter of every shard")
+  made->add_option("--nodes", asked->nodes, "Number of nodes")->capture_default_str()->check(CLI::Range(3, 7));
+  made->add_option("--copies", asked->copies,
+                   "all: every node is a voter of every shard; replicas: three voters, and no other copies")
       ->capture_default_str()
-      ->check(CLI::Range(3, 7));
+      ->check(CLI::IsMember({"all", "replicas"}));
   made->add_option("--shards", asked->shards, "Number of shards")->capture_default_str()->check(CLI::Range(1, 1024));
   made->add_option("--clients", asked->clients, "Number of clients; each sends one request at a time")
       ->capture_default_str()

@@ -134,4 +134,9 @@ struct observations {
   std::map<std::string, std::vector<service_effect>, std::less<>> effects = {};  ///< by scripted service
 };
 
+/// What a node has sent to the other nodes, without the transport's own messages and headers.
+struct sent_frames {
+  std::uint64_t frames = 0, size_bytes = 0;
+};
+
 }  // namespace bv::sim

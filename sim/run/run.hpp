@@ -43,6 +43,7 @@ struct run_outcome {
   std::string warning = {};                           ///< the first checker::warning()
   std::set<std::string> mistakes = {}, reports = {};  ///< an operator's fault types, and the nodes' error codes
   std::uint64_t records_lost = 0;                     ///< because a voter was rolled back
+  std::vector<sent_frames> sent = {};                 ///< by each node, while faults could strike
 
   [[nodiscard]] bool ok() const { return violations.empty(); }
 };

@@ -257,6 +257,7 @@ void runner::let_loose() {
             book->make_workload ? book->make_workload({what_, world_, outcome_.what_happened, breach}) : nullptr)
       workloads_.emplace_back(std::move(load))->start();
   for (const auto& node : world_.nodes()) outcome_.journal_writes.push_back(node->disk().writes());
+  for (const auto& node : world_.nodes()) outcome_.sent.push_back(node->sent());
   if (client_source_ != nullptr) ask_client_source(client_source_->first_decision());
   faults_.arm();
   watch_growth();
@@ -320,8 +321,11 @@ void runner::advance_to_pause(std::function<bool()> pauses) {
 run_outcome runner::end() {
   if (loose_) {
     while (!runaway_ && now() < faults_.outages_end()) advance_to(faults_.outages_end());
-    for (std::size_t i = 0; i < world_.nodes().size(); ++i)
+    for (std::size_t i = 0; i < world_.nodes().size(); ++i) {
       outcome_.journal_writes[i] = world_.nodes()[i]->disk().writes() - outcome_.journal_writes[i];
+      const auto before = outcome_.sent[i], after = world_.nodes()[i]->sent();
+      outcome_.sent[i] = {after.frames - before.frames, after.size_bytes - before.size_bytes};
+    }
     heal();
     const auto healthy_since = struck_ || !what_.faults.empty() ? now() : began_;
     const bool settled = settle();

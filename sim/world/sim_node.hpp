@@ -146,6 +146,8 @@ class sim_node {
   [[nodiscard]] timestamp next_timer(timestamp after, timestamp limit) const;
 
   [[nodiscard]] node_load load() const;
+  /// To the other nodes, by all its processes so far.
+  [[nodiscard]] sent_frames sent() const { return sent_; }
   /// Nothing is under way: no request, no write, every follower has seen the whole log.
   [[nodiscard]] bool at_rest() const;
   /// Begins to compute every read model anew.
@@ -233,6 +235,7 @@ class sim_node {
   std::vector<std::shared_ptr<void>> region_copies_;  ///< here, because they must end before the world's network
   std::shared_ptr<runtime::tracer> tracer_;
   observed_traces traced_;
+  sent_frames sent_;
   std::int64_t live_max_ = 0, in_flight_max_ = 0;
 };
 

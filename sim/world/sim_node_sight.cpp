@@ -144,6 +144,7 @@ void sim_node::see_whether_it_leads() {
 
 void sim_node::see_frame(runtime::node_id to, bytes_view data) {
   see_duplicate_admitted();
+  sent_ = {sent_.frames + 1, sent_.size_bytes + data.size()};
   runtime::frames::frame sent;
   if (!runtime::frames::decode(data, sent)) return;
   if (const auto* const said = std::get_if<replication::body>(&sent.content))

@@ -8,6 +8,7 @@
 #include "tools/bench/growth/growth.hpp"
 #include "tools/bench/mqtt/mqtt_bench.hpp"
 #include "tools/bench/region/region_bench.hpp"
+#include "tools/bench/scale/scale_bench.hpp"
 #include "tools/bench/social/social_bench.hpp"
 #include "tools/bench/telemetry/telemetry_bench.hpp"
 #include "tools/bench/trade/fraud_score_bench.hpp"
@@ -119,6 +120,10 @@ const std::vector<bench>& benches() {
        BV_IF_SHOP(run_cluster_transfer)},
       {"cluster-region", "a primary's CPU per command with a follower region, and without",
        BV_IF_SHOP(run_cluster_region)},
+      {"scale-shoppers", "disk and CPU of the busiest of 5 and 7 nodes, beside 3", BV_IF_SHOP(run_scale_shoppers)},
+      {"scale-telemetry", "the same for telemetry", BV_IF_DEVICES(run_scale_telemetry)},
+      {"scale-shards", "what 16, 64 and 256 shards cost a node, idle and per shopper", BV_IF_SHOP(run_scale_shards)},
+      {"scale-messages", "messages and bytes per node at 3, 9 and 27 simulated nodes", BV_IF_SHOP(run_scale_messages)},
       {"sim", "the simulator: the shop on virtual time", BV_IF_SHOP(run_sim)},
   });
   return all;

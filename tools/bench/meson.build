@@ -7,6 +7,7 @@ bench_sources = [ballast_contract] + files(
   'harness/bare_replication.cpp', 'harness/references.cpp', 'harness/web_socket.cpp',
   'growth/ballast_bench.cpp', 'growth/growth.cpp', 'loads/checked_shop.cpp', 'loads/shop.cpp', 'mqtt/mqtt_bench.cpp',
   'disk/disk_node.cpp', 'disk/expiry_bench.cpp', 'disk/list_bench.cpp', 'disk/shopper_bench.cpp',
+  'disk/varied_shop.cpp', 'scale/scale_cluster.cpp', 'scale/scale_comparison.cpp',
 )
 
 if 'shop' in included_apps
@@ -20,7 +21,8 @@ if 'shop' in included_apps
     'region/region_bench.cpp', 'trade/sale_bench.cpp', 'trade/taxed_bench.cpp',
     'brokers/amqp_bench.cpp', 'brokers/connector_bench.cpp', 'brokers/kafka_bench.cpp', 'brokers/sink_bench.cpp',
     'catalogue/catalogue_bench.cpp', 'catalogue/goods.cpp', 'growth/shop_bench.cpp',
-    'webhooks/quick_receiver.cpp', 'webhooks/webhooks_bench.cpp',
+    'webhooks/quick_receiver.cpp', 'webhooks/webhooks_bench.cpp', 'scale/messages_bench.cpp',
+    'scale/shoppers_bench.cpp',
   )
 endif
 if 'wallet' in included_apps
@@ -37,5 +39,6 @@ if 'chat' in included_apps or 'feed' in included_apps
 endif
 if 'devices' in included_apps
   subdir('nab')
-  bench_sources += files('telemetry/sensor_fleet.cpp', 'telemetry/telemetry_bench.cpp', 'telemetry/telemetry_storage_bench.cpp')
+  bench_sources += files('telemetry/sensor_fleet.cpp', 'telemetry/telemetry_bench.cpp', 'telemetry/telemetry_storage_bench.cpp',
+                         'scale/readings_bench.cpp')
 endif

@@ -16,6 +16,13 @@ namespace {
 
 constexpr std::chrono::minutes disk_node_wait_max{1};
 
+std::uint64_t bytes_below(const std::string& folder) {
+  std::uint64_t sum = 0;
+  for (const auto& file : std::filesystem::recursive_directory_iterator(folder))
+    if (file.is_regular_file()) sum += file.file_size();
+  return sum;
+}
+
 }  // namespace
 
 result<disk_node> disk_node::start(const std::string& folder, std::string tables, bool has_sample_data) {
@@ -35,22 +42,21 @@ result<void> disk_node::stop() { return nodes_.stop(disk_node_wait_max); }
 
 result<void> disk_node::restart() { return nodes_.start(disk_node_wait_max); }
 
-std::uint64_t disk_node::file_bytes(const std::string& part) {
-  std::uint64_t sum = 0;
-  for (const auto& file : std::filesystem::recursive_directory_iterator(process().data_dir() + "/" + part))
-    if (file.is_regular_file()) sum += file.file_size();
-  return sum;
-}
+std::uint64_t disk_node::file_bytes(const std::string& part) { return bytes_below(process().data_dir() + "/" + part); }
 
 result<std::uint64_t> disk_node::stop_and_compact() {
   BV_TRY(stop());
+  return compact_data_dir(process().data_dir(), cluster_shards);
+}
+
+result<std::uint64_t> compact_data_dir(const std::string& data_dir, std::uint16_t shards) {
   // The second opening replaces RocksDB's manifests, which list every flush and compaction since the first.
   for (const bool rewrites : {true, false}) {
-    BV_ASSIGN(auto store, storage::open_rocks_store({.folder = process().data_dir(), .shards = cluster_shards}));
+    BV_ASSIGN(auto store, storage::open_rocks_store({.folder = data_dir, .shards = shards}));
     if (rewrites) BV_TRY(store.log->scrub().and_then([&] { return store.derived->scrub(); }));
     BV_TRY(store.close());
   }
-  return file_bytes("log") + file_bytes("derived");
+  return bytes_below(data_dir + "/log") + bytes_below(data_dir + "/derived");
 }
 
 result<void> disk_node::send(std::uint64_t count, std::uint32_t connections,
@@ -61,7 +67,8 @@ result<void> disk_node::send(std::uint64_t count, std::uint32_t connections,
   return check_responses(outcome);
 }
 
-result<void> disk_node::poll(const std::string& request, const std::function<bool(std::string_view)>& is_done) {
+result<void> poll_until(std::uint16_t port, const std::string& request,
+                        const std::function<bool(std::string_view)>& is_done) {
   bool done = false;
   std::string last;
   auto form = plain_http();
@@ -71,7 +78,7 @@ result<void> disk_node::poll(const std::string& request, const std::function<boo
     if (!done) let_pass(between_looks);
   };
   const auto next = [&](std::uint32_t, std::uint64_t) { return done ? "" : request; };
-  BV_TRY(run_http_load({port()}, 1, std::chrono::duration<double>(disk_node_wait_max).count(), next, form));
+  BV_TRY(run_http_load({port}, 1, std::chrono::duration<double>(disk_node_wait_max).count(), next, form));
   if (done) return {};
   return check_failed(request.substr(0, request.find(" HTTP/")) + " did not give the expected response, but: " + last);
 }

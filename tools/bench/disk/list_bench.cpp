@@ -1,9 +1,6 @@
 // What a consistent query costs a cluster whose read models have nothing to do.
-#include <dlfcn.h>
-
 #include <algorithm>
 #include <filesystem>
-#include <fstream>
 #include <limits>
 
 #include "tools/bench/disk/disk_bench.hpp"
@@ -12,9 +9,6 @@
 
 namespace bv::bench {
 namespace {
-
-/// The nodes inherit tools/probe from this process, and count their allocations in the first word of a shared file.
-bool runs_under_probe() { return ::dlsym(RTLD_DEFAULT, "probe_allocations_of_other_threads") != nullptr; }
 
 result<void> send_empty_lists(std::uint16_t port, std::uint64_t count) {
   bool are_empty = true;
@@ -33,16 +27,13 @@ result<void> send_empty_lists(std::uint16_t port, std::uint64_t count) {
 
 /// Of all three nodes: allocations under the probe, and otherwise microseconds of CPU.
 result<double> cost_of_list(const std::string& folder, std::uint16_t shards, std::uint64_t lists) {
-  constexpr std::size_t probe_file_bytes = 4096;
   const auto probe_file = std::filesystem::absolute(folder + ".probe").string();
-  std::ofstream(probe_file) << std::string(probe_file_bytes, '\0');
+  make_probe_file(probe_file);
   BV_ASSIGN(const auto nodes, bench_nodes::start(folder, cluster_size, shards, {{"PROBE_FILE", probe_file}}));
   const auto cost_so_far = [&] {
     double cpu_us = 0;
     for (std::size_t i = 0; i < cluster_size; ++i) cpu_us += cpu_seconds_of(nodes->nodes()[i].pid()) * 1e6;
-    std::uint64_t allocations = 0;
-    std::ifstream(probe_file, std::ios::binary).read(reinterpret_cast<char*>(&allocations), sizeof allocations);
-    return runs_under_probe() ? static_cast<double>(allocations) : cpu_us;
+    return runs_under_probe() ? allocations_in(probe_file) : cpu_us;
   };
   BV_TRY(nodes->leaders());
   BV_TRY(nodes->events_at_rest());

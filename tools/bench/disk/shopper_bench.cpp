@@ -3,32 +3,17 @@
 #include <sys/resource.h>
 
 #include <algorithm>
-#include <array>
 #include <boost/json.hpp>
 #include <filesystem>
-#include <limits>
 #include <utility>
-#include <vector>
 
 #include "tools/bench/disk/disk_bench.hpp"
 #include "tools/bench/disk/disk_node.hpp"
+#include "tools/bench/disk/varied_shop.hpp"
 #include "tools/bench/harness/bench_nodes.hpp"
-#include "tools/bench/harness/http_load.hpp"
-#include "tools/bench/loads/checked_shop.hpp"
 
 namespace bv::bench {
 namespace {
-
-constexpr std::uint32_t disk_shop_products = 200, disk_shop_clients = 16;
-
-std::string varied_product_name(runtime::random_source& random) {
-  constexpr std::array styles{"Classic", "Folding", "Large", "Ribbed", "Travel", "Handmade", "Compact", "Striped"};
-  constexpr std::array materials{"oak", "linen", "enamel", "steel", "bamboo", "wool", "ceramic", "leather"};
-  constexpr std::array things{"mug", "lamp", "basket", "apron", "stool", "notebook", "kettle", "blanket", "tray"};
-  const auto* const style = styles[random.below(styles.size())];
-  const auto* const material = materials[random.below(materials.size())];
-  return fmt::format("{} {} {}", style, material, things[random.below(things.size())]);
-}
 
 /// Of the child processes that have ended.
 double ended_children_cpu_seconds() {
@@ -38,70 +23,28 @@ double ended_children_cpu_seconds() {
          static_cast<double>(usage.ru_utime.tv_usec + usage.ru_stime.tv_usec) / 1e6;
 }
 
-/// A shop whose products, customers and idempotency keys are random, so that they compress no better than real ones.
-class varied_shop {
+class disk_shop {
  public:
-  static result<varied_shop> open(const std::string& folder, const std::string& tables, std::uint64_t seed) {
-    BV_ASSIGN(auto node, disk_node::start(folder, "[payments]\napprove_percent = 100\n" + tables));
-    varied_shop shop(std::move(node), seed);
-    BV_TRY(shop.stock());
+  static result<disk_shop> open(const std::string& folder, const std::string& tables, std::uint64_t seed) {
+    BV_ASSIGN(auto node, disk_node::start(folder, varied_shop::tables + tables));
+    disk_shop shop(std::move(node), seed);
+    BV_TRY(shop.clients_.stock());
     return shop;
   }
 
   disk_node& node() { return node_; }
 
-  /// Each shopper is a new customer who adds two products to the cart, and waits for the checkout.
   result<void> serve(std::uint64_t shoppers) {
-    std::uint64_t started = 0, paid = 0;
-    std::vector<std::string> customers(disk_shop_clients);
-    const auto next = [&](std::uint32_t client, std::uint64_t count) -> std::string {
-      const auto step = count % 3;
-      if (step == 0 && started++ >= shoppers) return "";
-      if (step == 0) customers[client] = fmt::format("u{:012x}", random_.next() >> 16);
-      const auto headers = "X-User-Id: " + customers[client] + "\r\nIdempotency-Key: " + random_uuid(random_);
-      if (step == 2) return request_with(headers + "\r\nPrefer: wait=20", "POST /api/orders", "{}");
-      const auto& sku = skus_[2 * random_.below(skus_.size() / 2) + step];  // two different products
-      return request_with(headers, "POST /api/cart/items",
-                          fmt::format(R"({{"sku":"{}","quantity":{}}})", sku, 1 + random_.below(3)));
-    };
-    auto form = plain_http();
-    form.on_response = [&](std::uint32_t, std::string_view response, float) {
-      if (response.find(R"("status":"paid")") != response.npos) ++paid;
-    };
-    BV_ASSIGN(const auto outcome,
-              run_http_load({node_.port()}, disk_shop_clients, std::numeric_limits<double>::infinity(), next, form));
-    BV_TRY(check_responses(outcome));
-    if (paid != shoppers) return check_failed(fmt::format("{} of {} orders were paid", paid, shoppers));
-    return await_readers();
+    constexpr std::uint32_t client_count = 16;
+    BV_TRY(clients_.serve(shoppers, client_count));
+    return clients_.await_readers();
   }
 
  private:
-  varied_shop(disk_node node, std::uint64_t seed) : node_(std::move(node)), random_(seed) {}
-
-  result<void> stock() {
-    BV_TRY(node_.send(disk_shop_products, disk_shop_clients, [&](std::uint64_t number) {
-      skus_.push_back(fmt::format("{:04X}-{}", random_.below(0x10000), number));
-      const auto name = varied_product_name(random_);
-      return http_request("POST /api/catalog/products", "keeper",
-                          fmt::format(R"({{"sku":"{}","name":"{}","category":"home","initialStock":1000000,)"
-                                      R"("price":{{"minor":{},"currency":"USD"}}}})",
-                                      skus_.back(), name, 10 * (50 + random_.below(900))));
-    }));
-    return await_readers();
-  }
-
-  /// Until reactions and read models have processed all events.
-  result<void> await_readers() {
-    return node_.poll(http_request("GET /metrics", "keeper"), [](std::string_view page) {
-      for (auto at = page.find("_lag_events{"); at != page.npos; at = page.find("_lag_events{", at + 1))
-        if (!page.substr(0, page.find('\n', at)).ends_with(" 0")) return false;
-      return page.starts_with("HTTP/1.1 200");
-    });
-  }
+  disk_shop(disk_node node, std::uint64_t seed) : node_(std::move(node)), clients_({node_.port()}, seed) {}
 
   disk_node node_;
-  runtime::random_source random_;
-  std::vector<std::string> skus_;
+  varied_shop clients_;
 };
 
 /// What the shoppers of one data format have cost, from the stocked shop to the end of a clean stop.
@@ -142,8 +85,8 @@ result<double> back_up_incrementally(disk_node& node, const std::string& archive
 result<bench_result> run_disk_log(const bench_options& options) {
   constexpr std::uint64_t rounds = 12;
   const auto turn = std::max<std::uint64_t>(4, options.scale / 2000), shoppers = rounds * turn;
-  BV_ASSIGN(auto current, varied_shop::open(options.folder + "/current", "", options.seed));
-  BV_ASSIGN(auto plain, varied_shop::open(options.folder + "/plain", "[storage]\nformat = 1\n", options.seed));
+  BV_ASSIGN(auto current, disk_shop::open(options.folder + "/current", "", options.seed));
+  BV_ASSIGN(auto plain, disk_shop::open(options.folder + "/plain", "[storage]\nformat = 1\n", options.seed));
   BV_ASSIGN(const auto current_before, restart_stocked(current.node()));
   BV_ASSIGN(const auto plain_before, restart_stocked(plain.node()));
   // In turns, so that a change of the machine's speed affects both.
@@ -176,7 +119,7 @@ result<bench_result> run_disk_log(const bench_options& options) {
 result<bench_result> run_disk_backup(const bench_options& options) {
   const auto added = std::max<std::uint64_t>(1, options.scale / 25'000), shoppers = 100 * added;
   const auto archive = std::filesystem::absolute(options.folder + "/archive").string();
-  BV_ASSIGN(auto shop, varied_shop::open(options.folder + "/node", "", options.seed));
+  BV_ASSIGN(auto shop, disk_shop::open(options.folder + "/node", "", options.seed));
   BV_TRY(shop.serve(shoppers));
   BV_ASSIGN(const auto first_bytes, back_up_incrementally(shop.node(), archive, false));
   BV_TRY(shop.serve(added));

@@ -1,5 +1,6 @@
 #include "tools/bench/harness/bench_nodes.hpp"
 
+#include <dlfcn.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -59,12 +60,6 @@ result<std::vector<std::string>> goods_at(const processes::node_process& node, s
       skus.emplace_back(row.at("sku").as_string());
   }
   return skus;
-}
-
-/// The number after `label` at the start of a line that is not the first; 0 if there is no such line.
-double number_after_label(const std::string& text, const std::string& label) {
-  const auto position = text.find("\n" + label);
-  return position == std::string::npos ? 0 : std::strtod(text.c_str() + position + 1 + label.size(), nullptr);
 }
 
 /// Of the threads that the process has now.
@@ -224,6 +219,24 @@ double cpu_seconds_of(int pid) {
   double user = 0, system = 0;
   fields >> user >> system;
   return (user + system) / static_cast<double>(::sysconf(_SC_CLK_TCK));
+}
+
+double number_after_label(const std::string& text, const std::string& label) {
+  const auto position = text.find("\n" + label);
+  return position == std::string::npos ? 0 : std::strtod(text.c_str() + position + 1 + label.size(), nullptr);
+}
+
+bool runs_under_probe() { return ::dlsym(RTLD_DEFAULT, "probe_allocations_of_other_threads") != nullptr; }
+
+void make_probe_file(const std::string& path) {
+  constexpr std::size_t size_bytes = 4096;
+  std::ofstream(path) << std::string(size_bytes, '\0');
+}
+
+double allocations_in(const std::string& probe_file) {
+  std::uint64_t allocations = 0;
+  std::ifstream(probe_file, std::ios::binary).read(reinterpret_cast<char*>(&allocations), sizeof allocations);
+  return static_cast<double>(allocations);
 }
 
 double resident_bytes(int pid) {

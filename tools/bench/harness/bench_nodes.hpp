@@ -61,6 +61,13 @@ std::size_t sample_product_count();
 double cpu_seconds_of(int pid);
 /// The resident memory of a process.
 double resident_bytes(int pid);
+/// The number after `label` at the start of a line that is not the first; 0 if there is no such line.
+double number_after_label(const std::string& text, const std::string& label);
+
+/// Nodes inherit tools/probe from this process, and count their allocations in the file that PROBE_FILE names.
+bool runs_under_probe();
+void make_probe_file(const std::string& path);
+double allocations_in(const std::string& probe_file);
 
 /// The settings of a node that takes so many listeners. This process may have as many files from here on.
 processes::variable_list room_for(std::uint64_t listeners);

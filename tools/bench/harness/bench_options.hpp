@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <string>
+#include <vector>
 
 namespace bv::bench {
 
@@ -14,6 +15,9 @@ struct bench_options {
   /// the messages of `chat-history`; 10 times the users of `feed` and the iterations of `workflow-resume`.
   std::uint64_t scale = 1'000'000;
   std::uint32_t clients = 64;  ///< of `http`, `grpc-commands` and `checkout-http`
+  /// Of `scale`. Empty or 0: the benchmark's default.
+  std::vector<std::uint16_t> nodes = {}, shards = {};
+  double rate = 0;
 };
 inline std::uint64_t listeners_of(const bench_options& options) { return (options.scale + 99) / 100; }
 

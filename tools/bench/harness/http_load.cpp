@@ -25,7 +25,8 @@ using boost::system::error_code;
 struct load_state {
   const std::function<std::string(std::uint32_t, std::uint64_t)>& next;
   const wire_form& form;
-  double until = 0;
+  double began = 0, until = 0;
+  std::uint64_t paced_rounds = 0;
   loop_outcome seen{};
   std::vector<float> latencies_ms{};
   std::optional<error> failed{};
@@ -34,17 +35,27 @@ struct load_state {
 class client {
  public:
   client(asio::io_context& io, load_state& load, std::uint32_t number)
-      : socket_(io), retry_timer_(io), load_(load), number_(number) {}
+      : socket_(io), timer_(io), load_(load), number_(number) {}
 
   void connect(std::uint16_t port) {
     socket_.connect({asio::ip::address_v4::loopback(), port});
     socket_.set_option(asio::ip::tcp::no_delay(true));
-    send();
+    send_when_due();
   }
 
  private:
   static constexpr std::chrono::milliseconds retry_pause{50};
   static constexpr double retry_seconds_max = 60;
+
+  void send_when_due() {
+    const auto& form = load_.form;
+    if (form.rounds_per_second == 0 || count_ % form.requests_a_round != 0) return send();
+    if (load_.paced_rounds == form.rounds_max) return socket_.close();
+    const auto due = load_.began + static_cast<double>(load_.paced_rounds++) / form.rounds_per_second;
+    timer_.expires_after(
+        std::chrono::duration_cast<std::chrono::nanoseconds>(std::chrono::duration<double>(due - wall_seconds())));
+    timer_.async_wait([this](const error_code&) { send(); });
+  }
 
   void send() {
     sent_at_ = wall_seconds();
@@ -58,8 +69,8 @@ class client {
   void retry() {
     ++load_.seen.retries;
     answer_.clear();
-    retry_timer_.expires_after(retry_pause);
-    retry_timer_.async_wait([this](const error_code&) { write(); });
+    timer_.expires_after(retry_pause);
+    timer_.async_wait([this](const error_code&) { write(); });
   }
 
   void write() {
@@ -85,7 +96,7 @@ class client {
                                  load_.latencies_ms.back());
       }
       answer_.erase(0, whole->size_bytes);
-      send();
+      send_when_due();
     });
   }
 
@@ -95,7 +106,7 @@ class client {
   }
 
   asio::ip::tcp::socket socket_;
-  asio::steady_timer retry_timer_;
+  asio::steady_timer timer_;
   load_state& load_;
   const std::uint32_t number_;
   std::uint64_t count_ = 0;
@@ -166,6 +177,7 @@ result<loop_outcome> run_http_load(const std::vector<std::uint16_t>& ports, std:
   std::vector<std::unique_ptr<client>> clients;
   const auto cpu_before = cpu_seconds();
   const auto began = wall_seconds();
+  load.began = began;
   load.until = began + seconds;
   for (std::uint32_t i = 0; i < connections; ++i) {
     clients.push_back(std::make_unique<client>(io, load, i));

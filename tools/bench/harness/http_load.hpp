@@ -25,6 +25,9 @@ struct wire_form {
   std::uint32_t requests_a_round = 1;  ///< a connection makes whole rounds, and one however short the time is
   /// If set, it gets each whole response with its latency.
   std::function<void(std::uint32_t connection, std::string_view response, float latency_ms)> on_response = {};
+  /// If it is not 0, the connections take turns to begin `rounds_max` rounds at this rate.
+  double rounds_per_second = 0;
+  std::uint64_t rounds_max = 0;
 };
 wire_form plain_http();
 /// Retries after 503 and 504, as the client of a cluster must during an election. Commands need with_idempotency_key().

@@ -18,7 +18,10 @@ bool run_one(const bench::bench& what, const bench_command_options& options) {
                                  .seconds = options.seconds,
                                  .seed = options.seed,
                                  .scale = options.scale,
-                                 .clients = options.clients});
+                                 .clients = options.clients,
+                                 .nodes = options.nodes,
+                                 .shards = options.shards,
+                                 .rate = options.rate});
   if (!outcome) {
     std::fprintf(stderr, "bench %s: %s\n", std::string(what.name).c_str(), describe(outcome.error()).c_str());
     return false;

@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <string>
+#include <vector>
 
 namespace bv::tools {
 
@@ -12,6 +13,8 @@ struct bench_command_options {
   std::uint64_t seed = 1;
   std::uint64_t scale = 1'000'000;
   std::uint32_t clients = 64;
+  std::vector<std::uint16_t> nodes, shards;
+  double rate = 0;
   std::string folder;  ///< where the data of the run goes and is removed from; empty: the current folder
 };
 

@@ -32,6 +32,16 @@ void add_bench(CLI::App& app, invocation& call) {
   bench->add_option("--clients", asked->clients, "Number of clients for http, grpc-commands and checkout-http")
       ->check(CLI::Range(1, 1000))
       ->capture_default_str();
+  bench->add_option("--nodes", asked->nodes, "Cluster sizes for scale, such as 5,7; scale-shards takes the first")
+      ->delimiter(',')
+      ->allow_extra_args(false)
+      ->check(CLI::Range(3, 64));
+  bench->add_option("--shards", asked->shards, "Shard counts for scale-shards; the rest of scale takes the first")
+      ->delimiter(',')
+      ->allow_extra_args(false)
+      ->check(CLI::Range(1, 1024));
+  bench->add_option("--rate", asked->rate, "Operations per second for scale, in the whole cluster")
+      ->check(above_zero("a number above 0, such as 50"));
   bench->add_option("--folder", asked->folder, "Directory for temporary data; default: the current directory");
   bench->callback([asked, &call] { call.run = [asked] { return run_bench_command(*asked); }; });
 }

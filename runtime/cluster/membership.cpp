@@ -90,6 +90,12 @@ std::optional<wished_seats> seats_of(const members::state& cluster, storage::sha
   return wished;
 }
 
+bool may_hold(const members::state& cluster, storage::shard_id shard, std::uint64_t node) {
+  if (!cluster.partial || shard.value >= cluster.shards.size()) return true;
+  const auto& place = cluster.shards[shard.value];
+  return !place.settled || std::ranges::count(place.voters, node) > 0;
+}
+
 founder introduction_of(const members::node& who) { return {who.id, who.name, who.address}; }
 
 }  // namespace bv::runtime

@@ -74,6 +74,9 @@ struct wished_seats {
 /// Nothing if the view says nothing of it.
 std::optional<wished_seats> seats_of(const members::state& cluster, storage::shard_id shard);
 
+/// Whether the node may have a copy of the shard. While the shard moves, any node may.
+bool may_hold(const members::state& cluster, storage::shard_id shard, std::uint64_t node);
+
 /// A member as others are told of it.
 founder introduction_of(const members::node& who);
 

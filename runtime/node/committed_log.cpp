@@ -151,11 +151,12 @@ committed_log::committed_log(storage::store& store, std::uint16_t shard_count, b
     : store_(store),
       epochs_(*store.log, shard_count),
       stamps_(shard_count, clustered),
+      holdings_(shard_count),
       followers_(std::make_shared<followers>()),
       append_followers_(std::make_shared<followers>()) {
   for (std::uint16_t i = 0; i < shard_count; ++i) {
     shards_.push_back(std::make_unique<shard_end>(shard_count));
-    shards_.back()->committed = store_.log->bounds(storage::shard_id{i}).last_offset.value;
+    shards_.back()->stored_end = shards_.back()->committed = store_.log->bounds(storage::shard_id{i}).last_offset.value;
   }
   if (clustered) return;
   const auto publish = [this](commit_order::entry durable) {
@@ -178,15 +179,23 @@ void committed_log::on_committed(storage::shard_id shard, committed_batch batch)
   const auto stamp = batch.stamp;
   stamps_.clock().observe(stamp);  // before the batch can cause anything
   end.kinds.learn(batch);
+  end.stored_end.store(last, std::memory_order_release);
+  end.stored_stamp = std::max(end.stored_stamp, stamp);
+  if (!holds(shard)) return;
   end.recent.add(std::move(batch));
   // A batch of remembered rejections holds no events: then nothing has moved.
   const bool moved = end.committed.exchange(last) != last;  // sequentially consistent with log_waker's flags
+  if (calls_ != nullptr) {
+    holdings_[shard].stamp_ns.store(end.stored_stamp.ns, std::memory_order_release);
+    holdings_.advance(shard, index, kinds);
+  }
   stamps_.commit(shard, index, stamp);
   if (moved) followers_->notify(shard, kinds);
 }
 
 void committed_log::on_begun(storage::shard_id shard, storage::event_offset end) {
-  shards_[shard.value]->committed.store(end.value, std::memory_order_release);
+  shards_[shard.value]->stored_end = end.value;
+  if (holds(shard)) shards_[shard.value]->committed = end.value;
 }
 
 void committed_log::on_led(storage::shard_id shard, bool here) {
@@ -258,10 +267,8 @@ result<borrowed_page> committed_log::borrow(storage::shard_id shard, storage::ev
   return borrow(shard, after, size_bytes_max, selection{wanted});
 }
 
-result<borrowed_page> committed_log::borrow(storage::shard_id shard, storage::event_offset after,
-                                            std::size_t size_bytes_max, const selection& of) {
-  BV_ASSERT(shard.value < shards_.size(), "a reader asks for a shard that does not exist");
-  if (is_quarantined()) return failure(integrity_->check().error());
+result<borrowed_page> committed_log::borrow_held(storage::shard_id shard, storage::event_offset after,
+                                                 std::size_t size_bytes_max, const selection& of) {
   borrowed_page page{.events = {}, .through = after, .at_end = after >= end(shard)};
   if (page.at_end) return page;
   const auto kinds = event_kinds::of(of.wanted);
@@ -300,7 +307,7 @@ result<void> committed_log::append_from_memory(borrowed_page& page, storage::sha
 result<void> committed_log::read_stored(borrowed_page& page, storage::shard_id shard, storage::log_index next,
                                         std::size_t size_bytes_max, const selection& of) {
   const auto after = page.through;
-  const auto committed = end(shard);
+  const storage::event_offset committed{shards_[shard.value]->stored_end};
   if (next.value == 0) {
     BV_ASSIGN(next, locate(shard, after));
   }
@@ -329,9 +336,8 @@ result<void> committed_log::read_stored(borrowed_page& page, storage::shard_id s
   return {};
 }
 
-result<std::vector<logged_event>> committed_log::history(const entity_key& entity, std::uint64_t after_version,
-                                                         std::size_t count_max) {
-  if (is_quarantined()) return failure(integrity_->check().error());
+result<std::vector<logged_event>> committed_log::held_history(const entity_key& entity, std::uint64_t after_version,
+                                                              std::size_t count_max) {
   const auto shard = shard_of(entity, shards_.size());
   BV_ASSIGN(const auto row, storage::find_unexpired(*store_.derived, shard, entity));
   if (!row || row->version <= after_version) return std::vector<logged_event>{};

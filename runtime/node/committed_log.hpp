@@ -14,6 +14,8 @@
 #include "runtime/node/kinds_index.hpp"
 #include "runtime/order/commit_order.hpp"
 #include "runtime/order/stamp_tracker.hpp"
+#include "runtime/partial/fed_log.hpp"
+#include "runtime/partial/shard_calls.hpp"
 #include "runtime/shards/shard.hpp"
 #include "storage/backup/epoch.hpp"
 #include "storage/batch.hpp"
@@ -23,8 +25,9 @@ namespace bv::runtime {
 
 struct growth_followers;
 
-/// The event log of a node: the journal up to what its shards have committed. Threads: any.
-class committed_log final : public event_log, public commit_listener, public storage::batch_memory {
+/// The event log of a node: the journal up to what its shards have committed, and the feeds of the shards that it does
+/// not hold (feeds/committed_log_feeds.cpp). Threads: any.
+class committed_log final : public event_log, public commit_listener, public storage::batch_memory, public fed_log {
  public:
   /// How far back history() follows one entity from a waypoint, or from its end where there is none; in batches.
   static constexpr std::size_t history_batches_max = 10'000;
@@ -36,6 +39,10 @@ class committed_log final : public event_log, public commit_listener, public sto
   [[nodiscard]] bool is_quarantined() const { return integrity_ != nullptr && integrity_->is_quarantined(); }
   /// Calls the handlers of follow() for all shards.
   void wake_readers();
+
+  /// In a cluster, before the shards start. `run_on_shard` runs an action on a shard's actor.
+  using shard_runner = std::function<void(storage::shard_id, std::function<void()>)>;
+  void connect(shard_calls& calls, std::uint64_t seed, const shard_runner& run_on_shard);
 
   stamp_tracker& stamps() { return stamps_; }
   /// Null in a cluster.
@@ -55,9 +62,8 @@ class committed_log final : public event_log, public commit_listener, public sto
   std::uint64_t epoch() const override { return std::max(epochs_.current(), observed_epoch_.load()); }
   /// For a mirror, where any shard may get the first batch of an epoch. From one thread.
   void observe_epoch(std::uint64_t epoch) { observed_epoch_ = std::max(observed_epoch_.load(), epoch); }
-  result<storage::event_offset> end_of_epoch(storage::shard_id shard, std::uint64_t epoch) override {
-    return epochs_.end_of(shard, epoch);
-  }
+  result<storage::event_offset> end_of_epoch(storage::shard_id shard, std::uint64_t epoch) override;
+  bool holds(storage::shard_id shard) const override { return holdings_[shard].held; }
   bool led_here(storage::shard_id shard) const override {
     return shards_[shard.value]->led.load(std::memory_order_acquire);
   }
@@ -82,7 +88,17 @@ class committed_log final : public event_log, public commit_listener, public sto
   void on_begun(storage::shard_id shard, storage::event_offset end) override;
   void on_led(storage::shard_id shard, bool here) override;
 
+  shard_holdings& holdings() override { return holdings_; }
+  void release(storage::shard_id shard) override;
+  bool try_hold(storage::shard_id shard, storage::log_index applied) override;
+  void add_part(std::uint64_t epoch, frames::feed_part part) override;
+  std::shared_ptr<const feed_filter> filter_of(storage::shard_id shard) const override;
+  void maintain(storage::shard_id shard, std::uint64_t now_ms) override;
+  bool has_position(storage::shard_id shard) const override;
+
  private:
+  struct fed_shard;
+
   /// Where readers stopped: they come back for what follows, and need no search then.
   struct resume_hint {
     storage::event_offset after;
@@ -104,6 +120,9 @@ class committed_log final : public event_log, public commit_listener, public sto
         : recent(recent_size_bytes_max / shard_count, parsed_events_max / shard_count),
           kinds(stretches_max / shard_count) {}
     std::atomic<std::uint64_t> committed{0};
+    std::atomic<std::uint64_t> stored_end{0};  ///< of the local copy; differs only while the shard is not held
+    timestamp stored_stamp;                    ///< likewise; only the shard's actor uses it
+    std::shared_ptr<fed_shard> fed;            ///< in a cluster
     std::atomic<bool> led{false};
     recent_batches recent;
     kinds_index kinds;
@@ -120,6 +139,13 @@ class committed_log final : public event_log, public commit_listener, public sto
   };
   result<borrowed_page> borrow(storage::shard_id shard, storage::event_offset after, std::size_t size_bytes_max,
                                const selection& of);
+  result<borrowed_page> borrow_held(storage::shard_id shard, storage::event_offset after, std::size_t size_bytes_max,
+                                    const selection& of);
+  result<borrowed_page> borrow_fed(storage::shard_id shard, storage::event_offset after, std::size_t size_bytes_max,
+                                   const selection& of);
+  result<std::vector<logged_event>> held_history(const entity_key& entity, std::uint64_t after_version,
+                                                 std::size_t count_max);
+  void store_position(storage::shard_id shard);
   result<void> append_from_memory(borrowed_page& page, storage::shard_id shard, std::vector<committed_batch> batches,
                                   const selection& of, const event_kinds& kinds);
   result<void> read_stored(borrowed_page& page, storage::shard_id shard, storage::log_index next,
@@ -140,6 +166,8 @@ class committed_log final : public event_log, public commit_listener, public sto
   storage::epoch_index epochs_;
   std::atomic<std::uint64_t> observed_epoch_{0};
   stamp_tracker stamps_;
+  shard_holdings holdings_;
+  shard_calls* calls_ = nullptr;
   std::vector<std::unique_ptr<shard_end>> shards_;
   std::shared_ptr<followers> followers_, append_followers_;
   std::unique_ptr<commit_order> order_;

@@ -23,6 +23,10 @@ caf::behavior membership_keeper::make_behavior() {
   waker_.emplace(around_.log, caf::actor_cast<caf::actor>(this), wanted, duration::zero(), [this] { read_log(); });
   caf::delayed_anon_send(caf::actor_cast<caf::actor>(this), between_ticks, membership_tick{});
   return {[](const run_action& mail) { mail.action(); },
+          [this](const peer_link& link) {
+            if (link.up && around_.kept.now()->state.partial) send_members(link.peer, false);
+          },
+          [this](const peer_frame& mail) { on_members(mail.from, std::get<frames::known_members>(mail.content)); },
           [this](const membership_tick&) {
             tick();
             caf::delayed_anon_send(caf::actor_cast<caf::actor>(this), between_ticks, membership_tick{});
@@ -31,20 +35,28 @@ caf::behavior membership_keeper::make_behavior() {
 
 /// The waker also comes for what is of no interest, so this looks first whether there is anything new.
 void membership_keeper::read_log() {
+  if (!around_.log.holds(shard_)) return;
   const auto row = around_.store.derived->find(shard_, key_);
   if (row && (!*row || (*row)->version <= around_.kept.now()->version)) return;
   const auto found = row ? recover_entity(around_.store, shard_, key_, *type_, around_.bounds) : failure(row.error());
   members::state now;
-  const auto read = found ? members::contract::decode(type_->encode(*found->state), now) : failure(found.error());
+  const auto encoded = found ? type_->encode(*found->state) : bytes();
+  const auto read = found ? members::contract::decode(encoded, now) : failure(found.error());
+  if (!around_.log.holds(shard_)) return;
   read_failed_ = !read;
   if (!read)
     return around_.notes(
         {note_level::error, "the cluster's membership can't be read from the log: " + describe(read.error())});
-  around_.kept.update(found->version, std::move(now));
+  const bool is_partial = now.partial || around_.kept.now()->state.partial;
+  accept(found->version, encoded, std::move(now));
+  if (!is_partial) return;
+  for (const auto& peer : around_.links.reached())
+    if (peer.cluster != 0) send_members(peer.node, true);
 }
 
 void membership_keeper::tick() {
   around_.links.tick();
+  compare_members();
   if (std::exchange(read_failed_, false)) read_log();
   if (around_.links.features().speaks(feature::log_ranges) && !std::exchange(compacts_, true))
     allow_compaction(around_.store, around_.log.shard_count());

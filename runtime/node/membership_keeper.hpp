@@ -15,9 +15,13 @@
 
 namespace bv::runtime {
 
+/// Continues with the membership that was stored while copies were partial, if there is one.
+void load_membership(storage::table_store& tables, membership& kept);
+
 /// Keeps a node's membership up to date with the log, and, where the shard of the cluster's membership is led,
 /// keeps that up to date with the world: says how the cluster was founded, which nodes have been silent
-/// for too long, and which are heard again. Runs on CAF's scheduler; takes run_action and membership_tick.
+/// for too long, and which are heard again. Runs on CAF's scheduler; takes run_action, membership_tick,
+/// peer_link and peer_frame.
 class membership_keeper final : public mailed_actor {
  public:
   struct environment {
@@ -50,12 +54,19 @@ class membership_keeper final : public mailed_actor {
   [[nodiscard]] std::string address_of(const members::node& one, const std::string& said);
   void ask(const members::command& what);
 
+  // feeds/membership_keeper_spread.cpp
+  void accept(std::uint64_t version, const bytes& encoded, members::state state);
+  void send_members(node_id to, bool with_state);
+  void on_members(node_id from, const frames::known_members& sent);
+  void compare_members();
+
   const environment around_;
   const entity_key key_;
   const storage::shard_id shard_;
   const std::unique_ptr<aggregate_type> type_;
   std::map<std::uint64_t, std::uint32_t> silent_for_;     ///< ticks, by node
   std::map<std::uint64_t, std::uint32_t> elsewhere_for_;  ///< ticks, by node
+  std::size_t comparisons_ = 0;
   bool asking_ = false;
   bool compacts_ = false;  ///< the journal has been allowed to
   std::optional<log_waker> waker_;

@@ -64,6 +64,9 @@ class scheduler {
   std::unique_ptr<parts> parts_;
 };
 
+/// Whether the calling thread belongs to a scheduler, and so must not wait for an actor.
+bool is_scheduler_thread();
+
 /// A node's place in a cluster.
 struct cluster_options {
   node_hello self;

@@ -23,6 +23,7 @@ std::vector<caf::actor> node::parts::all_followers() const {
 std::vector<caf::actor> node::parts::hosts() const {
   auto all = mailer.shards;
   all.insert(all.end(), recoverers.begin(), recoverers.end());
+  all.insert(all.end(), feed_workers.begin(), feed_workers.end());
   all.push_back(closer);
   if (heartbeats) all.push_back(heartbeats);
   if (mirror_worker) all.push_back(mirror_worker);
@@ -59,6 +60,7 @@ void node::stop(std::function<void()> stopped) {
         p->ways.close();
         stopped();
       });
+  if (parts_->calls) parts_->calls->close();
   const auto writers = parts_->mailer.shards.size() + (parts_->mirrored ? 1 : 0);
   auto dry = std::make_shared<gathering>(writers, [hosts = parts_->hosts(), end](result<void>) {
     for (const auto& host : hosts) end(host);

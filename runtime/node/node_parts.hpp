@@ -20,6 +20,8 @@
 #include "runtime/node/committed_log.hpp"
 #include "runtime/node/node.hpp"
 #include "runtime/node/router.hpp"
+#include "runtime/partial/call_exchange.hpp"
+#include "runtime/partial/feed_source.hpp"
 #include "runtime/read_models/control.hpp"
 #include "runtime/read_models/served_facts.hpp"
 #include "runtime/replicas/durable_mailer.hpp"
@@ -60,6 +62,9 @@ struct node::parts {
   // These are there in a cluster.
   std::optional<membership> who;
   std::optional<shard_links> links;
+  std::unique_ptr<call_exchange> calls;
+  std::optional<feed_source> feeds;
+  std::vector<caf::actor> feed_workers;
   transfer_permits permits;
   caf::actor heartbeats;
   caf::actor rounds, facts_watcher;
@@ -82,6 +87,7 @@ struct node::parts {
   /// As log_source::close_cut().
   void close_cut(bool with_cursors, std::function<void(result<mirror_cut>)> done);
   void spawn_mirror();
+  void connect_feeds();
   void spawn_shards();
   void start_shards(std::function<void(result<void>)> started);
   void spawn_facts_rounds();

@@ -59,7 +59,7 @@ shard_actor::environment node::parts::environment_of(storage::shard_id shard) {
   if (!options.cluster) return around;
   const auto& cluster = *options.cluster;
   around.cluster.emplace(
-      cluster_place{cluster.self.node, *links, cluster.group, permits, log.stamps(), integrity, fetcher});
+      cluster_place{cluster.self.node, *links, cluster.group, permits, log.stamps(), integrity, fetcher, log, *calls});
   around.standing = standings[shard.value].get();
   if (founded_by(cluster.founded, cluster.self.node))
     around.beginning = {bootstrap_members(shard, cluster.founded), node_id{cluster.founded.history}};
@@ -70,8 +70,9 @@ cursor_teller node::parts::cursor_teller_of() {
   if (!options.cluster) return {};
   return [this](storage::shard_id shard, const std::string& subscription, storage::event_offset at) {
     const auto members = who->now();
+    const bool is_for_all = subscription.starts_with(deployment_cursor_prefix);
     for (const auto& one : members->state.nodes)
-      if (one.id != options.cluster->self.node.value)
+      if (one.id != options.cluster->self.node.value && (is_for_all || may_hold(members->state, shard, one.id)))
         links->send(node_id{one.id}, shard, frames::cursor{subscription, at.value});
   };
 }
@@ -85,6 +86,7 @@ deployments node::parts::deployments_of() {
 void node::parts::spawn_shards() {
   if (options.cluster) {
     who.emplace(options.cluster->founded, options.cluster->members);
+    load_membership(*store.tables, *who);
     links.emplace(options.cluster->self, *who, *options.cluster->net, time, options.notes);
     // The membership of a promoted cluster starts at level 1, and stays there while a founder is down.
     if (replication::read_common_history(*store.log, {}).value_or(std::nullopt))
@@ -95,6 +97,7 @@ void node::parts::spawn_shards() {
     sight.emplace(time, *who, *links, standings,
                   std::chrono::milliseconds{options.cluster->group.consensus.election_timeout_ms});
     links->carry(ephemeral);
+    connect_feeds();
     links->on_expelled(options.cluster->on_expelled);
     links->answer_facts_with(options.cluster->facts);
     links->answer_with(
@@ -120,8 +123,9 @@ void node::parts::spawn_shards() {
   links->connect(mailer.shards);
   followers.push_back(system.spawn<cursor_announcer>(deployments_of(), *links, integrity));
   links->watch(followers.back());
-  who->follow([this](const membership::view_ptr& now) {
+  who->follow([this, announcer = followers.back()](const membership::view_ptr& now) {
     for (const auto& shard : mailer.shards) caf::anon_send(shard, members_changed{now});
+    caf::anon_send(announcer, members_changed{now});
   });
   followers.push_back(
       system.spawn<membership_keeper>(membership_keeper::environment{.store = store,
@@ -133,6 +137,7 @@ void node::parts::spawn_shards() {
                                                                      .notes = options.notes,
                                                                      .self = options.cluster->self.node,
                                                                      .lost_after = options.cluster->lost_after}));
+  links->send_members_to(followers.back());
   heartbeats = system.spawn<heartbeat_timer>(
       mailer.shards, *links, std::chrono::milliseconds{options.cluster->group.consensus.heartbeat_ms},
       [this](storage::shard_id shard) { return standings[shard.value]->resting.load(std::memory_order_relaxed); });

@@ -1,5 +1,6 @@
 #include <caf/actor_system.hpp>
 #include <caf/actor_system_config.hpp>
+#include <caf/thread_hook.hpp>
 
 #include <algorithm>
 #include <thread>
@@ -20,7 +21,18 @@ constexpr std::size_t messages_per_turn = 256;
 /// doubled the latency of a lone command and burnt a core doing so (ADR 0006).
 const auto scheduling_policy = caf::atom("sharing");
 
+thread_local bool runs_actors = false;
+
+class thread_marker final : public caf::thread_hook {
+ public:
+  void init(caf::actor_system&) override {}
+  void thread_started() override { runs_actors = true; }
+  void thread_terminates() override {}
+};
+
 }  // namespace
+
+bool is_scheduler_thread() { return runs_actors; }
 
 struct scheduler::parts {
   using configurer = std::function<void(caf::actor_system_config&)>;
@@ -32,6 +44,7 @@ struct scheduler::parts {
     config.set("scheduler.policy", scheduling_policy);
     // CAF itself would take at least four, which on two cores only take turns.
     config.set("scheduler.max-threads", threads > 0 ? threads : std::max(2u, std::thread::hardware_concurrency()));
+    config.add_thread_hook<thread_marker>();
     if (more) more(config);
     return config;
   }

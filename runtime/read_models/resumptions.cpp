@@ -1,5 +1,7 @@
 #include "runtime/read_models/resumptions.hpp"
 
+#include <utility>
+
 #include "base/schema/contract.hpp"
 
 namespace bv::runtime::resumptions {
@@ -24,10 +26,9 @@ std::unique_ptr<aggregate_type> make_type() { return std::make_unique<typed_aggr
 
 result<bool> reader::read() {
   constexpr std::size_t page_size = 256;
-  const auto known = version_;
   while (true) {
     BV_ASSIGN(const auto requests, log_.history(key_, version_, page_size));
-    if (requests.empty()) return version_ > known;
+    if (requests.empty()) return std::exchange(reported_version_, version_) < version_;
     for (const auto& logged : requests) {
       event request;
       BV_TRY(contract::decode(logged.payload, request));

@@ -26,7 +26,7 @@ class reader {
  private:
   event_log& log_;
   const entity_key key_;
-  std::uint64_t version_ = 0;
+  std::uint64_t version_ = 0, reported_version_ = 0;
   std::set<event_position> skipped_;
 };
 

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <queue>
 
+#include "base/mutation.hpp"
+
 namespace bv::runtime {
 
 void stamp_merge::seek(log_cursor cursor) {
@@ -33,8 +35,13 @@ result<const borrowed_event*> stamp_merge::head(std::uint16_t shard, step& curre
     const auto page_bytes =
         std::min(std::max(pages_held * size_bytes_max / positions_.size(), page_bytes_min), size_bytes_max);
     const storage::shard_id id{shard};
-    BV_ASSIGN(page, passes_dropped_ ? log_.borrow_kept(id, offset, page_bytes, wanted_)
-                                    : log_.borrow(id, offset, page_bytes, wanted_));
+    auto read = passes_dropped_ ? log_.borrow_kept(id, offset, page_bytes, wanted_)
+                                : log_.borrow(id, offset, page_bytes, wanted_);
+    if (!read && is_pending(read.error())) {
+      current.is_pending = true;
+      return nullptr;
+    }
+    BV_ASSIGN(page, std::move(read));
     index = 0;
     if (!page->at_end) read_bytes_ += page_bytes;
   }
@@ -53,6 +60,8 @@ result<stamp_merge::step> stamp_merge::next(timestamp closed, std::size_t size_b
   for (std::size_t i = 0; i < positions_.size(); ++i) BV_TRY(push_head(static_cast<std::uint16_t>(i)));
 
   for (std::size_t taken_bytes = 0; !current.more && !heads.empty();) {
+    // The pending page may have an earlier event. Without a closed time, the order across shards does not matter.
+    if (current.is_pending && closed != end_of_time && !mutated("pending-page-is-empty")) break;
     const auto [stamp, shard] = heads.top();
     if (stamp > closed) {
       current.waits_for = stamp;

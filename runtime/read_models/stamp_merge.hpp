@@ -26,6 +26,7 @@ class stamp_merge {
     std::vector<borrowed_page> pages;    ///< own the events, together with the merge
     bool more = false;                   ///< the size limit ended the step
     std::optional<timestamp> waits_for;  ///< the stamp of the next event, which is not closed
+    bool is_pending = false;             ///< a page is on its way from another node; the log's followers are woken
   };
 
   stamp_merge(event_log& log, const hybrid_clock& clock, std::vector<event_interest> wanted,
@@ -55,7 +56,7 @@ class stamp_merge {
     std::size_t index = 0;
   };
 
-  /// The next wanted event of the shard. Null at its end, or if `current.more` was set because enough was read.
+  /// The next wanted event of the shard. Null at its end, if its page is pending, or if enough was read.
   result<const borrowed_event*> head(std::uint16_t shard, step& current, std::size_t size_bytes_max);
 
   event_log& log_;

@@ -36,6 +36,11 @@ bool has_few_entries(const replication::body& what) {
 }  // namespace
 
 bool shard_actor::is_brief(const caf::type_erased_tuple& mail) {
+  if (member_ && member_->only_forwards()) {
+    const auto* const frame = mail_as<peer_frame>(mail);
+    const auto* const response = frame ? std::get_if<frames::answer>(&frame->content) : nullptr;
+    return response ? member_->awaits_receipt(response->number) : mail.match_elements<admitted_command>();
+  }
   if (!shard_ || (member_ && !member_->replica().is_steady())) return false;
   if (const auto* const command = mail_as<admitted_command>(mail))
     return shard_->decides_briefly(command->request.entity.type(), command->request.command.size());

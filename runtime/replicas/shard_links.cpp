@@ -7,6 +7,8 @@
 
 #include "base/mutation.hpp"
 #include "runtime/cluster/ephemeral_channel.hpp"
+#include "runtime/partial/call_exchange.hpp"
+#include "runtime/partial/feed_source.hpp"
 #include "runtime/time/clock_supervisor.hpp"
 
 namespace bv::runtime {
@@ -39,7 +41,29 @@ result<void> shard_links::start(std::vector<std::string> seeds) {
 
 bool shard_links::send(node_id to, storage::shard_id shard, frames::content what) {
   const auto stamp = stamps_ ? stamps_->latest() : timestamp{};
-  return net_.send(to, frames::encode(frames::frame{shard.value, std::move(what), stamp.ns}));
+  // The receiver of a commit index waits until it has the shard up to there.
+  const bool has_index = std::holds_alternative<frames::closed>(what) || std::holds_alternative<frames::end>(what);
+  const bool is_sent = net_.send(to, frames::encode(frames::frame{shard.value, std::move(what), stamp.ns}));
+  if (has_index && feeds_) feeds_->flush(to);
+  return is_sent;
+}
+
+bool shard_links::send_unless_busy(node_id to, frames::frame& frame) {
+  if (stamps_) frame.stamp_ns = stamps_->latest().ns;
+  return net_.send_ephemeral(to, frames::encode(frame));
+}
+
+std::vector<node_id> shard_links::replicas_of(storage::shard_id shard) const {
+  const auto known = membership_.now();
+  std::vector<node_id> replicas;
+  const auto add = [&](node_id node) {
+    if (std::ranges::count(replicas, node) == 0 && hears(node)) replicas.push_back(node);
+  };
+  if (shard.value < known->state.shards.size())
+    for (const auto voter : known->state.shards[shard.value].voters) add(node_id{voter});
+  for (const auto& member : known->state.nodes)
+    if (may_hold(known->state, shard, member.id)) add(node_id{member.id});
+  return replicas;
 }
 
 void shard_links::spread(bytes_view news) {
@@ -156,6 +180,7 @@ void shard_links::on_link_down(node_id to) {
     heartbeats_missed_.erase(to);
   }
   if (ephemeral_) ephemeral_->on_link_down(to);
+  if (feeds_) feeds_->on_link_down(to);
   tell_all({to, false});
 }
 
@@ -228,7 +253,32 @@ void shard_links::on_frame(node_id from, bytes data, frame_credit credit) {
     return ephemeral_->on_frame(*message);
   if (auto* const several = std::get_if<frames::beat>(&arrived.content))
     return on_heartbeat(from, std::move(*several), credit);
+  if (feeds_ && on_partial_frame(from, arrived, credit)) return;
   caf::anon_send(shards_[arrived.shard], peer_frame{from, std::move(arrived.content), false, std::move(credit)});
+}
+
+bool shard_links::on_partial_frame(node_id from, frames::frame& frame, const frame_credit& credit) {
+  const storage::shard_id shard{frame.shard};
+  if (auto* const feed = std::get_if<frames::feed>(&frame.content)) {
+    for (auto& part : feed->parts) {
+      if (part.shard >= shards_.size()) continue;
+      const auto& receiver = shards_[part.shard];
+      frames::feed single{feed->epoch, {}};
+      single.parts.push_back(std::move(part));
+      caf::anon_send(receiver, peer_frame{from, std::move(single), false, credit});
+    }
+  } else if (auto* const subscription = std::get_if<frames::subscribe>(&frame.content)) {
+    feeds_->on_subscribe(from, shard, std::move(*subscription));
+  } else if (auto* const call = std::get_if<frames::call>(&frame.content)) {
+    calls_->on_call(from, shard, std::move(*call), credit);
+  } else if (auto* const reply = std::get_if<frames::reply>(&frame.content)) {
+    calls_->on_reply(from, std::move(*reply));
+  } else if (std::holds_alternative<frames::known_members>(frame.content)) {
+    caf::anon_send(keeper_, peer_frame{from, std::move(frame.content), false, credit});
+  } else {
+    return false;
+  }
+  return true;
 }
 
 void shard_links::greet() {

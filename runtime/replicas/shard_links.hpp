@@ -25,7 +25,9 @@
 
 namespace bv::runtime {
 
+class call_exchange;
 class ephemeral_channel;
+class feed_source;
 
 // Mail from the links to a shard's actor.
 
@@ -72,6 +74,16 @@ class shard_links final : public interconnect_listener, public gossip {
   [[nodiscard]] const clock_supervisor* supervisor() const { return supervisor_; }
   /// Connects `channel` to the other nodes; before start(). It must outlive the links' last call.
   void carry(ephemeral_channel& channel) { ephemeral_ = &channel; }
+  /// Likewise.
+  void carry(feed_source& feeds, call_exchange& calls) {
+    feeds_ = &feeds;
+    calls_ = &calls;
+  }
+  /// `keeper` is mailed each peer_link, and the frames with the membership. Before start().
+  void send_members_to(caf::actor keeper) {
+    watch(keeper);
+    keeper_ = std::move(keeper);
+  }
   /// What others hear who ask how this node stands; before start().
   void answer_with(std::function<frames::node_status()> own) { own_status_ = std::move(own); }
   /// Likewise; see cluster_options::facts.
@@ -82,6 +94,8 @@ class shard_links final : public interconnect_listener, public gossip {
   result<void> start(std::vector<std::string> seeds);
   /// To the same shard's actor on `to`. False if it is certain that it never comes.
   bool send(node_id to, storage::shard_id shard, frames::content what);
+  /// Stamps the frame and sends it, unless the link has a backlog.
+  bool send_unless_busy(node_id to, frames::frame& frame);
   /// As send(), of replicas: it leaves with what other shards say in this heartbeat, or in the next.
   void send_in_heartbeat(node_id to, storage::shard_id shard, replication::body what) {
     collector_->add(to, shard, std::move(what));
@@ -116,6 +130,8 @@ class shard_links final : public interconnect_listener, public gossip {
   [[nodiscard]] bool reaches(node_id who) const;
   /// It is reached, and has not fallen silent.
   [[nodiscard]] bool hears(node_id who) const;
+  /// The other nodes that are heard and may hold the shard, its voters first.
+  [[nodiscard]] std::vector<node_id> replicas_of(storage::shard_id shard) const;
   /// This node was a member, and the others say that it is none any more.
   [[nodiscard]] bool expelled() const;
   /// False if it is known that the node's version does not understand that.
@@ -177,6 +193,8 @@ class shard_links final : public interconnect_listener, public gossip {
   [[nodiscard]] frames::welcome welcome_for(node_id who, std::uint64_t question, std::uint64_t facts_request) const;
   void tell_all(const peer_link& news);
   void on_heartbeat(node_id from, frames::beat what, const frame_credit& credit);
+  /// False if the frame concerns neither feeds nor calls.
+  bool on_partial_frame(node_id from, frames::frame& frame, const frame_credit& credit);
   void note_unreadable(node_id from, const std::string& why);
 
   membership& membership_;
@@ -208,7 +226,9 @@ class shard_links final : public interconnect_listener, public gossip {
   clock_supervisor* supervisor_ = nullptr;
   hybrid_clock* stamps_ = nullptr;
   ephemeral_channel* ephemeral_ = nullptr;
-  caf::actor closer_;
+  feed_source* feeds_ = nullptr;
+  call_exchange* calls_ = nullptr;
+  caf::actor closer_, keeper_;
   standstill standstill_;
 };
 

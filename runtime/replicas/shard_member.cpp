@@ -56,7 +56,11 @@ shard_member::shard_member(storage::shard_id shard, std::uint64_t seed, const cl
                 .integrity = place.integrity,
                 .moved = [this] { tell_leader(); },
                 .tell = [this](node_id to, const frames::content& what) { place_.links.send(to, shard_, what); },
-                .on_peer_differs = [this](node_id peer) { peer_cursors_.revert(peer); }},
+                .on_peer_differs = [this](node_id peer) { peer_cursors_.revert(peer); },
+                .try_hold = [this] { return try_hold(); },
+                .on_applied = [this](storage::log_index index) {
+                  if (!is_fed()) place_.log.holdings().advance(shard_, index);
+                }},
                place.group),
       seats_(replica_reconciler::environment{
           .self = place_.self,
@@ -91,6 +95,7 @@ void shard_member::tell_leader() {
   const auto leader = replica_.serving() ? place_.self : replica_.leader();
   const bool can_be_asked = leader == place_.self ? replica_.serving() : replica_.reaches(leader);
   elsewhere_.on_leader(can_be_asked ? leader : node_id{});
+  place_.log.holdings().set_leader(shard_, leader == place_.self && !can_be_asked ? node_id{} : leader);
   const auto since = elsewhere_.leaderless_since();
   around_.standing.leaderless_since.store(since.value_or(timestamp{}).ns, std::memory_order_relaxed);
 }
@@ -102,14 +107,16 @@ void shard_member::tick(bool in_heartbeat) {
   seats_.tick(replica_.serving(), around_.host.now_ms());
   replica_.on_changing(seats_.changing());
   if (elsewhere_.any()) elsewhere_.tick();
-  if (replica_.joining()) help_newcomer();
-  level_.go_on(around_.host.now_ms(), replica_.taken_in());
+  tick_feed();
+  if (replica_.joining() && !is_fed()) help_newcomer();
+  level_.go_on(around_.host.now_ms(), applied());
   withdraw_if_quarantined();
   remind_leader();
   check_clock();
   if (stopping_) go_on_stopping();
   const bool busy = elsewhere_.any() || level_.any() || seats_.changing() || replica_.joining() || stopping_;
-  around_.standing.resting.store(replica_.rests() && clock_trusted_ && !busy, std::memory_order_relaxed);
+  const bool rests = is_fed() ? replica_.is_empty() && feed_.is_steady() : replica_.rests();
+  around_.standing.resting.store(rests && clock_trusted_ && !busy, std::memory_order_relaxed);
 }
 
 void shard_member::on_link(node_id peer, bool up) {
@@ -119,6 +126,7 @@ void shard_member::on_link(node_id peer, bool up) {
                               place_.links.understands(peer, feature::lead_notice);
   replica_.on_link(peer, up, !expects_notice);
   elsewhere_.on_link(peer, up);
+  if (!up) on_source_lost(peer);
   tell_leader();
 }
 
@@ -127,7 +135,10 @@ void shard_member::on_members(const membership::view& now) {
   if (!wished) return;
   replica_.prefer(wished->voters.empty() ? node_id{} : node_id{wished->voters.front()});
   // Until the log says something, the group is as it was founded.
-  if (now.version > 0) seats_.on_wish(*std::move(wished));
+  if (now.version > 0) {
+    seats_.on_wish(*std::move(wished));
+    note_placement(now.state);
+  }
   expect_ticks();
 }
 
@@ -148,6 +159,7 @@ void shard_member::deliver(request_forwarder::request what) {
   if (const auto* const view = std::get_if<admitted_view>(&what); view && view->request.wanted == consistency::stale) {
     // Before that it would show what this node itself knows to be over.
     if (!replica_.level_once()) return elsewhere_.refuse(std::move(what), starting());
+    if (is_fed()) return view_elsewhere(std::get<admitted_view>(std::move(what)));
     return serve(std::move(what));
   }
   const auto* const command = std::get_if<admitted_command>(&what);
@@ -211,11 +223,16 @@ void shard_member::on_frame(node_id from, frames::content what, bool in_heartbea
 
 void shard_member::on_content(node_id from, replication::body what) {
   const bool is_heartbeat = in_heartbeat_ && std::holds_alternative<replication::append_request>(what);
+  if (is_fed() && std::holds_alternative<replication::append_request>(what)) {
+    drop_question_.reset();
+    expect_ticks();
+  }
   if (const auto* const batches = std::get_if<replication::mend_answer>(&what)) place_.fetcher.receive(*batches);
   replica_.receive({shard_.value, from.value, place_.self.value, std::move(what)});
   announce_commit(from);
   if (is_heartbeat) return tick(true);  // the heartbeat_timer leaves its own out
-  if (level_.any()) level_.go_on(around_.host.now_ms(), replica_.taken_in());
+  if (is_fed()) update_holding();
+  if (level_.any()) level_.go_on(around_.host.now_ms(), applied());
 }
 
 result<void> shard_member::admit(const entity_key& who) {
@@ -326,7 +343,7 @@ void shard_member::ask_for_end(std::uint64_t number) {
 
 void shard_member::on_end(std::uint64_t number, storage::log_index committed) {
   level_.on_end(number, committed);
-  level_.go_on(around_.host.now_ms(), replica_.taken_in());
+  level_.go_on(around_.host.now_ms(), applied());
 }
 
 void shard_member::on_content(node_id from, frames::ask_end what) {
@@ -335,7 +352,11 @@ void shard_member::on_content(node_id from, frames::ask_end what) {
   replica_.group().read_barrier([this, from, number = what.number](const result<storage::log_index>& sure) {
     if (!sure) return;
     tell_committed(from);
-    place_.links.send(from, shard_, frames::end{number, sure->value});
+    const auto status = replica_.status();
+    const bool is_excluded = status.raft.configuration_committed && !replication::member(status.members, from);
+    // The index is not before that configuration.
+    const auto index = is_excluded ? std::max(*sure, status.raft.configuration_index) : *sure;
+    place_.links.send(from, shard_, frames::end{number, index.value, is_excluded});
   });
 }
 

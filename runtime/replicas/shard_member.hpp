@@ -8,6 +8,9 @@
 #include "runtime/cluster/replica_reconciler.hpp"
 #include "runtime/integrity/batch_fetcher.hpp"
 #include "runtime/integrity/peer_cursors.hpp"
+#include "runtime/partial/fed_log.hpp"
+#include "runtime/partial/feed_subscriber.hpp"
+#include "runtime/partial/shard_calls.hpp"
 #include "runtime/replicas/request_forwarder.hpp"
 #include "runtime/replicas/shard_links.hpp"
 #include "runtime/replicas/shard_replica.hpp"
@@ -24,6 +27,8 @@ struct cluster_place {
   stamp_tracker& stamps;
   log_integrity& integrity;
   batch_fetcher& fetcher;
+  fed_log& log;
+  shard_calls& calls;
 };
 
 /// A shard's seat in a cluster: its replica, the requests that it sends to whoever
@@ -55,7 +60,10 @@ class shard_member final : private replication::transport {
   /// `in_heartbeat`: what its replica answers may wait for this node's next heartbeat. A leader's heartbeat is a tick as well.
   void on_frame(node_id from, frames::content what, bool in_heartbeat = false);
   void on_link(node_id peer, bool up);
-  void on_silence(node_id of, std::uint64_t silent_ms) { replica_.on_silence(of, silent_ms); }
+  void on_silence(node_id of, std::uint64_t silent_ms) {
+    replica_.on_silence(of, silent_ms);
+    on_source_lost(of);
+  }
   /// The cluster's members, or where the shards are to be, have changed.
   void on_members(const membership::view& now);
   /// Every heartbeat; `in_heartbeat`: what its replica says may wait for the end of the heartbeat.
@@ -68,6 +76,11 @@ class shard_member final : private replication::transport {
   void on_facts_level(const std::vector<node_id>& told);
   /// Whether a thread that may not block can handle the frame. Needs a steady replica.
   [[nodiscard]] bool is_brief(node_id from, const frames::content& what);
+  /// The node does not hold the shard, and follows its feed.
+  [[nodiscard]] bool is_fed() const { return !holding_.held; }
+  /// Requests for the shard are only passed on, and no copy of it is here.
+  [[nodiscard]] bool only_forwards() const { return is_fed() && !stopping_ && replica_.is_empty(); }
+  [[nodiscard]] bool awaits_receipt(std::uint64_t number) const { return elsewhere_.awaits_receipt(number); }
   /// Lets another lead, sees what is under way to its end, and calls `stopped`.
   void stop(std::function<void()> stopped);
 
@@ -88,7 +101,8 @@ class shard_member final : private replication::transport {
   void on_content(node_id, frames::snapshot what) { replica_.receive(std::move(what)); }
   void on_content(node_id from, frames::ask_end what);
   void on_content(node_id from, const frames::ask_closed& request);
-  void on_content(node_id, frames::end what) { on_end(what.number, storage::log_index{what.committed}); }
+  void on_content(node_id, frames::end what);
+  void on_content(node_id from, frames::feed what);
   void on_content(node_id from, const frames::lead_notice& what) { replica_.on_lead_notice(from, what.able); }
   // Of the founding: for the node, not for its shards.
   void on_content(node_id, const frames::welcome&) {}
@@ -100,7 +114,6 @@ class shard_member final : private replication::transport {
   void on_content(node_id, const frames::interest&) {}
   void on_content(node_id, const frames::ephemeral&) {}
   void on_content(node_id, const frames::subscribe&) {}
-  void on_content(node_id, const frames::feed&) {}
   void on_content(node_id, const frames::call&) {}
   void on_content(node_id, const frames::reply&) {}
   void on_content(node_id, const frames::known_members&) {}
@@ -123,6 +136,18 @@ class shard_member final : private replication::transport {
   /// Applies the verdict of the clock supervisor.
   void check_clock();
   void go_on_stopping();
+  // feeds/shard_member_feed.cpp
+  feed_subscriber::environment feed_environment();
+  /// How far the node's event log has the shard.
+  [[nodiscard]] storage::log_index applied() const;
+  void note_placement(const members::state& cluster);
+  bool should_release();
+  bool try_hold();
+  void update_holding();
+  void show_feed();
+  void tick_feed();
+  void on_source_lost(node_id peer);
+  void view_elsewhere(admitted_view view);
   /// Something waits for ticks.
   void expect_ticks() { around_.standing.resting.store(false, std::memory_order_relaxed); }
 
@@ -132,6 +157,11 @@ class shard_member final : private replication::transport {
   storage::cursor_writer cursors_{*around_.store.log,
                                   [this] { return std::max(place_.stamps.clock().latest(), around_.time.now()); }};
   peer_cursors peer_cursors_{*around_.store.log, cursors_, shard_};
+  shard_holdings::shard_state& holding_ = place_.log.holdings()[shard_];
+  feed_subscriber feed_{feed_environment()};
+  bool is_partial_ = false, is_settled_ = true, is_wanted_here_ = false;  ///< as the membership says
+  std::uint64_t feed_epoch_ = 0, led_at_ms_ = 0, drop_question_at_ms_ = 0;
+  std::optional<std::uint64_t> drop_question_;
   shard_replica replica_;
   replica_reconciler seats_;
   request_forwarder elsewhere_;

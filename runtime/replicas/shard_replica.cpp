@@ -5,6 +5,7 @@
 
 #include "base/mutation.hpp"
 #include "storage/backup/epoch.hpp"
+#include "storage/directory/held_shards.hpp"
 
 namespace bv::runtime {
 
@@ -44,7 +45,8 @@ result<void> shard_replica::begin_group() {
     if (begins) committed_ = last;
   }
   if (!begun_) BV_TRY(served_->begin_after(taken_in_));
-  begun_ = true;
+  begun_ = has_begun_ = true;
+  around_.on_applied(taken_in_);
   committed_ = std::max({committed_, group_->status().raft.committed, taken_in_});
   start_verifier();
   return {};
@@ -52,7 +54,10 @@ result<void> shard_replica::begin_group() {
 
 void shard_replica::start(const std::optional<group_beginning>& beginning, std::function<void(result<void>)> started) {
   started_ = std::move(started);
-  beginning_ = beginning;
+  // A node that has followed the feed may have removed its log since, and must not found the group a second time.
+  const auto was_fed = around_.store.log->read_cursor(storage::feed_end_cursor, shard_);
+  if (!was_fed) return fail(was_fed.error());
+  if (was_fed->value == 0) beginning_ = beginning;
   look_at_ms_ = around_.host.now_ms() + around_.host.random_below(options_.between_looks_ms);
   begin();
 }
@@ -63,6 +68,7 @@ void shard_replica::tick(bool may_rest) {
   if (group_) group_->tick();
   if (group_ && may_rest) group_->rest_when_calm();
   if (repair_) repair_->tick();
+  if (waits_to_drop_ && !failed_) continue_drop();
   verify();
   if (role_ == role::draining) go_on_draining();
   look_for_preferred();
@@ -101,6 +107,7 @@ void shard_replica::on_committed(log_index index) {
   if (role_ == role::following) return take_in();
   if (!mutated("taken-in-twice")) taken_in_ = index;
   served_->on_durable(index);
+  around_.on_applied(index);
   if (role_ == role::draining) go_on_draining();
 }
 
@@ -200,12 +207,11 @@ void shard_replica::fail(const error& why) {
 void shard_replica::note_leadership() const {
   const auto& before = around_.standing;
   const auto term = group_ ? group_->term().value : before.term.load();
-  if (before.leader == leader_.value && before.term == term) return;
-  if (leader_.value > 0 && term > before.led_term && around_.standing.led_term.exchange(term) > 0)
+  const auto known = leader();
+  if (before.leader == known.value && before.term == term) return;
+  if (known.value > 0 && term > before.led_term && around_.standing.led_term.exchange(term) > 0)
     ++around_.standing.leader_changes;
-  const auto who = leader_ == self_    ? "this node"
-                   : leader_.value > 0 ? "node " + std::to_string(leader_.value)
-                                       : "nobody";
+  const auto who = known == self_ ? "this node" : known.value > 0 ? "node " + std::to_string(known.value) : "nobody";
   around_.flight.note(flight_kind::election, {},
                       {shard_, "term " + std::to_string(storage::term_within_epoch(storage::term_number{term})) + ": " +
                                    who + " leads"});
@@ -213,11 +219,11 @@ void shard_replica::note_leadership() const {
 
 void shard_replica::publish() {
   note_leadership();
-  around_.standing.leader.store(leader_.value, std::memory_order_relaxed);
+  around_.standing.leader.store(leader().value, std::memory_order_relaxed);
   around_.standing.serving.store(role_ == role::serving, std::memory_order_relaxed);
   if (group_) around_.standing.term.store(group_->term().value, std::memory_order_relaxed);
-  around_.standing.committed.store(committed_.value, std::memory_order_relaxed);
-  around_.standing.taken_in.store(taken_in_.value, std::memory_order_relaxed);
+  around_.standing.committed.store((feed_ ? feed_->applied : committed_).value, std::memory_order_relaxed);
+  around_.standing.taken_in.store((feed_ ? feed_->applied : taken_in_).value, std::memory_order_relaxed);
   around_.standing.repairing.store(repair_ != nullptr, std::memory_order_relaxed);
 }
 

@@ -93,6 +93,10 @@ class shard_replica final : public shard_log, private replication::group_listene
     std::function<void(node_id, const frames::content&)> tell;
     /// That node's log has another history.
     std::function<void(node_id)> on_peer_differs;
+    /// Makes the node's event log use this copy, if it does not yet. False if the copy lacks something.
+    std::function<bool()> try_hold;
+    /// All batches up to the index have taken effect.
+    std::function<void(storage::log_index)> on_applied;
   };
   shard_replica(storage::shard_id shard, node_id self, environment around, const replication::group_options& options);
 
@@ -126,7 +130,7 @@ class shard_replica final : public shard_log, private replication::group_listene
   /// It leads, and all of before is committed and has taken effect,
   /// so it can say how far the shard is; whether it serves or not.
   [[nodiscard]] bool knows_end() const;
-  [[nodiscard]] node_id leader() const { return leader_; }
+  [[nodiscard]] node_id leader() const { return feed_ ? feed_->leader : leader_; }
   /// Whether frames reach it.
   [[nodiscard]] bool reaches(node_id peer) const { return reached_.contains(peer); }
   /// What was known to be committed when start() was called has taken effect.
@@ -172,6 +176,26 @@ class shard_replica final : public shard_log, private replication::group_listene
     return group_ && group_->rests() && role_ != role::draining && heir_.value == 0 && !needs_verification_ticks();
   }
 
+  // For a node that does not hold the shard (feeds/shard_replica_drop.cpp).
+  struct feed_status {
+    node_id leader;
+    storage::log_index applied;
+  };
+  /// While there is a feed, leader() and the shard's standing are those of the feed.
+  void show_feed(std::optional<feed_status> feed);
+  [[nodiscard]] node_id raft_leader() const { return leader_; }
+  [[nodiscard]] bool has_begun() const { return has_begun_; }
+  [[nodiscard]] bool leads() const { return leads_ || role_ != role::following; }
+  /// Both by the newest configuration in this log.
+  [[nodiscard]] bool votes() const;
+  [[nodiscard]] bool is_member() const;
+  /// Its log is empty, and nothing is under way.
+  [[nodiscard]] bool is_empty() const { return group_ && begun_ && group_->next_index().value <= 1; }
+  /// Whether drop_copy() may be called.
+  [[nodiscard]] bool has_copy() const;
+  /// Removes the log and the entity index in the background. The group had no seat for this node at `excluded_at`.
+  void drop_copy(storage::log_index excluded_at);
+
   // shard_log
   [[nodiscard]] log_place next() const override;
   [[nodiscard]] storage::log_index committed() const override { return committed_; }
@@ -213,6 +237,7 @@ class shard_replica final : public shard_log, private replication::group_listene
   void on_failed(const error& why) override;
   void on_woken() override { around_.standing.resting.store(false, std::memory_order_relaxed); }
 
+  void continue_drop();
   void make_group();
   void begin();
   result<void> begin_group();
@@ -273,6 +298,8 @@ class shard_replica final : public shard_log, private replication::group_listene
   bool begun_ = false;                           ///< the shard knows where its log stands
   bool repaired_nothing_ = false;                ///< it was told of corruption, and the whole log had none
   bool looking_ = false;
+  bool has_begun_ = false, waits_to_drop_ = false;
+  std::optional<feed_status> feed_;
   bool quarantined_ = false, disputed_ = false;
   std::uint64_t give_up_at_ms_ = 0, give_up_attempts_ = 0;
   std::uint64_t look_at_ms_ = 0;

@@ -51,6 +51,7 @@ result<void> shard_replica::take(log_index index, shared_bytes batch) {
   if (index <= taken_in_) return {};
   BV_TRY(served_->take_in(index, std::move(batch), snapshots_of(index)));
   taken_in_ = index;
+  around_.on_applied(index);
   return {};
 }
 

@@ -25,6 +25,7 @@ bool shard_replica::knows_end() const {
 void shard_replica::serve_when_level() {
   if (!leads_ || failed_ || role_ != role::following || heir_.value > 0) return;
   if (!knows_end() && !mutated("served-before-level")) return;
+  if (!around_.try_hold()) return;
   around_.stamps.lead(shard_, group_->term());  // the read models that it waits for need the shard's closed time
   if (!facts_level_ && !mutated("served-before-facts-level")) return;
   if (!clock_trusted_ || around_.integrity.is_quarantined()) return;

@@ -15,6 +15,7 @@ constexpr std::string_view configuration_cursor = "replication/configuration";
 constexpr std::string_view history_end_cursor = "replication/history_end";
 /// A restore erases it, because a promotion's term is greater than any index.
 constexpr std::string_view history_term_cursor = "replication/history_term";
+constexpr std::string_view exclusion_cursor = "replication/feed/excluded";
 constexpr std::size_t page_bytes = std::size_t{4} << 20;
 
 result<log_index> read_cursor(storage::journal& log, storage::shard_id shard, std::string_view name) {
@@ -134,6 +135,14 @@ void note_committed(storage::journal& log, storage::shard_id shard, std::optiona
   // In this order: whoever finds `committed` must find the configuration that counts there, or a later one.
   if (of) log.write_cursor(configuration_cursor, shard, storage::event_offset{of->value});
   log.write_cursor(committed_cursor, shard, storage::event_offset{committed.value});
+}
+
+void note_exclusion(storage::journal& log, storage::shard_id shard, log_index index) {
+  log.write_cursor(exclusion_cursor, shard, storage::event_offset{index.value});
+}
+
+result<log_index> read_exclusion(storage::journal& log, storage::shard_id shard) {
+  return read_cursor(log, shard, exclusion_cursor);
 }
 
 void note_common_history(storage::journal& log, storage::shard_id shard, const common_history& history) {

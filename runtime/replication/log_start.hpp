@@ -37,6 +37,11 @@ result<bool> names(storage::journal& log, storage::shard_id shard, server_id who
 void note_committed(storage::journal& log, storage::shard_id shard, std::optional<storage::log_index> of,
                     storage::log_index committed);
 
+/// Notes, before a log is dropped, a committed index at which the group did not have this server.
+void note_exclusion(storage::journal& log, storage::shard_id shard, storage::log_index index);
+/// 0 if none was noted.
+result<storage::log_index> read_exclusion(storage::journal& log, storage::shard_id shard);
+
 /// A log that several founders have, as the followers of a region do at its promotion.
 struct common_history {
   storage::log_index last;    ///< the founding configuration follows it

@@ -93,6 +93,8 @@ result<void> raft_group::write_first(const configuration& founders, log_start fr
 }
 
 result<void> raft_group::run(log_start from) {
+  BV_ASSIGN(excluded_at_, read_exclusion(around_.log, shard_));
+  disown(from.point);
   next_offset_ = from.next_offset;
   BV_TRY(digest_.start(from.point.committed));
   for (const auto& uncommitted : from.tail) digest_.append(*uncommitted.data);
@@ -121,7 +123,7 @@ void raft_group::tick() {
 void raft_group::receive(message what) {
   if (what.shard != shard_.value || what.receiver != self_.value || what.sender == self_.value) return;
   if (phase_ == phase::storing_ranges) return defer(std::move(what));
-  if (!working() || stall_.stalled()) return;
+  if (!working() || stall_.stalled() || abstains_from(what.body)) return;
   const server_id from{what.sender};
   const auto* const answered = std::get_if<append_answer>(&what.body);
   if (answered == nullptr || answered->rejected > 0) wake();
@@ -185,6 +187,7 @@ bool raft_group::receive_entries(server_id from, append_request what) {
       auto members = configuration_in(*one);
       if (!members) return false;
       label.members = *std::move(members);
+      disown(one->index, label.members);
     }
     labels.push_back(std::move(label));
     opened.push_back(*std::move(one));

@@ -163,6 +163,12 @@ class raft_group final : private consensus_world {
   result<void> found(const configuration& founders, log_start from);
   result<void> write_first(const configuration& founders, log_start from, storage::term_number term = {});
   result<void> run(log_start from);
+  /// A server that has dropped its log and copies it again passes through configurations in which it had a vote. With
+  /// another such server it could form a quorum of one of them. So it is no member of those, and takes no part in
+  /// elections until it has the entry at which it was excluded.
+  void disown(storage::log_index index, configuration& members) const;
+  void disown(start_point& point) const;
+  [[nodiscard]] bool abstains_from(const body& what) const;
   [[nodiscard]] bool working() const { return phase_ == phase::running && !failure_; }
   void fail(error why);
   void check(const result<void>& outcome);
@@ -218,7 +224,7 @@ class raft_group final : private consensus_world {
   configuration members_before_change_;  ///< what the followers know while this leader writes a configuration
   entry_cache cache_;
   storage::log_digest digest_{around_.log, shard_};
-  storage::log_index protected_;
+  storage::log_index protected_, excluded_at_;
   std::uint64_t leader_term_ = 0;           ///< of the newest append request
   storage::log_index final_before_leader_;  ///< last_final() at the first request of that term
   storage::event_offset next_offset_{1};

@@ -43,4 +43,21 @@ std::optional<storage::log_index> raft_group::find_conflict(const append_request
   return std::nullopt;
 }
 
+void raft_group::disown(storage::log_index index, configuration& members) const {
+  constexpr auto nobody = ~std::uint64_t{0};
+  if (index > excluded_at_ || mutated("emptied-server-votes")) return;
+  for (auto& server : members.servers)
+    if (server.id == self_.value) server.id = nobody;
+}
+
+void raft_group::disown(start_point& point) const {
+  for (auto& [index, members] : point.configurations) disown(index, members);
+  for (auto index = point.committed; auto& label : point.entries) disown(index = index.next(), label.members);
+}
+
+bool raft_group::abstains_from(const body& what) const {
+  if (!std::holds_alternative<vote_request>(what) && !std::holds_alternative<take_over>(what)) return false;
+  return around_.log.bounds(shard_).last < excluded_at_ && !mutated("emptied-server-votes");
+}
+
 }  // namespace bv::replication

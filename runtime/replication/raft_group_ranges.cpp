@@ -76,6 +76,7 @@ void raft_group::defer(message what) {
 
 result<void> raft_group::restart_after_ranges() {
   BV_ASSIGN(auto from, read_log_start(around_.log, shard_));
+  disown(from.point);
   next_offset_ = from.next_offset;
   cache_ = {};
   for (auto& uncommitted : from.tail) cache_.add(std::move(uncommitted));

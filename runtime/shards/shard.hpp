@@ -164,6 +164,8 @@ class shard {
   void seal() { append_open_batch(); }
   /// Nothing is under way that only this node can end.
   [[nodiscard]] bool idle() const;
+  /// Whether a read of the store is under way in the background.
+  [[nodiscard]] bool reads_store() const { return !committed_reads_.idle() || scans_ > 0; }
   void on_recovered(const entity_key& who, std::uint64_t tenure, result<recovered_entity> found);
   void on_durable(storage::log_index index);
   void on_failed(const error& why);

@@ -206,6 +206,7 @@ result<void> running_node::parts::make_node() {
     seat.options.readiness = [this] { return ready->check().and_then([this] { return check_health(whole); }); };
     seat.options.facts = [this](std::uint64_t request_id) { return doctor_facts.poll(request_id); };
     seat.options.on_expelled = [this](const error& why) { expel(why); };
+    seat.options.may_wait_for_peers = true;
     options.cluster = seat.options;
     options.check_type = std::bind_front(&app_agreement::check_type, &cluster_apps);
   }

@@ -5,6 +5,7 @@
 #include "base/assert.hpp"
 #include "runtime/node/committed_log.hpp"
 #include "runtime/order/growth_followers.hpp"
+#include "runtime/order/stored_stamps.hpp"
 #include "runtime/partial/feed_tail.hpp"
 #include "runtime/partial/remote_reads.hpp"
 #include "runtime/shard_of.hpp"
@@ -40,7 +41,10 @@ void committed_log::connect(shard_calls& calls, std::uint64_t seed, const shard_
       run_on_shard(shard, [this, shard, kinds] { followers_->notify(shard, kinds); });
     });
     const auto index = store_.log->read_cursor(storage::feed_cursor, shard).value_or(storage::event_offset{}).value;
-    if (index == 0) continue;
+    if (index == 0) {
+      holdings_[shard].stamp_ns = (state.stored_stamp = newest_stamp(*store_.log, shard)).ns;
+      continue;
+    }
     const auto end = store_.log->read_cursor(storage::feed_end_cursor, shard).value_or(storage::event_offset{}).value;
     holdings_[shard].held = false;
     holdings_[shard].applied = state.fed->stored_index = index - 1;
@@ -68,8 +72,9 @@ bool committed_log::try_hold(storage::shard_id shard, storage::log_index applied
   if (applied.value < std::max(holding.applied.load(), holding.seen.load()) || state.stored_end < state.committed)
     return false;
   holding.held = true;
+  state.stored_stamp = std::max(state.stored_stamp, timestamp{holding.stamp_ns});
   state.committed = state.stored_end.load();
-  holding.stamp_ns = std::max(holding.stamp_ns.load(), state.stored_stamp.ns);
+  holding.stamp_ns = state.stored_stamp.ns;
   holdings_.advance(shard, applied);
   stamps_.commit(shard, applied, state.stored_stamp);
   state.fed->tail.clear();

@@ -24,8 +24,9 @@ namespace bv::runtime {
 class tracer;
 }
 namespace bv::storage {
+struct backup_file;
 struct log_source;
-}
+}  // namespace bv::storage
 
 namespace bv::edge {
 
@@ -56,7 +57,9 @@ struct environment {
   std::map<std::string, std::string> page_values = {};  ///< public; added to the start data of each web page
   runtime::tracer* tracer = nullptr;                    ///< the node's; null in some tests
   /// Makes the operation `backup`, in a form that also accepts a target inside the data directory. Threads: any.
-  std::function<std::unique_ptr<admin::operation>()> staging_backup = {};
+  /// A node that lacks shards passes its large files to the argument, and deletes them (storage::gather_options).
+  std::function<std::unique_ptr<admin::operation>(std::function<result<void>(const storage::backup_file&)>)>
+      staging_backup = {};
   /// The log, for incremental backups. Set together with `staging_backup`. Call it once the node serves.
   std::function<storage::log_source()> log_source = {};
   /// The node's region is not the primary, so a protocol must start no work of its own that writes data or sends it out.

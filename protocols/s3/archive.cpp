@@ -238,7 +238,9 @@ result<void> archive::upload_files(const std::string& folder, const std::string&
   const auto directory = folder + "/";
   storage::pace pace(task);
   pace.begin("upload", storage::size_of(manifest));
-  for (const auto& file : files) BV_TRY(upload_file(directory + file.name, key_of(name, file.name), file, pace));
+  for (const auto& file : files)
+    if (const auto key = key_of(name, file.name); uploaded_early_.erase(key) == 0)
+      BV_TRY(upload_file(directory + file.name, key, file, pace));
   pace.end();
 
   // A lifecycle rule or an operator may have deleted an object during a long upload.
@@ -249,6 +251,14 @@ result<void> archive::upload_files(const std::string& folder, const std::string&
     if (const auto stored = sizes.find(key_of(name, file.name)); stored == sizes.end() || stored->second != file.size)
       return damaged_backup_file("is missing from the bucket, or has another size there", file.name);
   return {};
+}
+
+result<void> archive::upload_early(const std::string& folder, const std::string& name, const storage::backup_file& file,
+                                   const storage::backup_task& task) {
+  storage::pace pace(task);
+  pace.begin("upload", file.size);
+  const auto& key = *uploaded_early_.insert(key_of(name, file.name)).first;
+  return upload_file(folder + "/" + file.name, key, file, pace);
 }
 
 result<stored_backup> archive::upload(const std::string& folder, const std::string& name,

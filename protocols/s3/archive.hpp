@@ -4,6 +4,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -55,6 +56,11 @@ class archive {
   /// More errors: `backup_in_future`, because such a backup would hide those that are made later.
   result<std::optional<stored_backup>> newest(timestamp now, std::uint64_t epoch_min = 0);
 
+  /// Uploads one file of a backup that is still being made. Finish with upload(), or with remove() after a failure.
+  result<void> upload_early(const std::string& folder, const std::string& name, const storage::backup_file& file,
+                            const storage::backup_task& task);
+  /// Deletes a backup, its manifest first.
+  result<void> remove(const std::string& name);
   /// Uploads a backup directory. After a failure, it deletes what it has written if the storage allows that.
   /// `before_manifest` can still fail the upload when all other files are stored.
   /// More errors: `backup_damaged`, `disk_failed`.
@@ -95,11 +101,11 @@ class archive {
                              const storage::backup_file& file, storage::pace& pace);
   result<void> download_file(const std::string& key, const std::string& path, const storage::backup_file& file,
                              storage::pace& pace);
-  result<void> remove(const std::string& name);
 
   std::unique_ptr<object_store> store_;
   std::string prefix_;  ///< empty, or ends with a slash
   std::uint64_t part_size_bytes_;
+  std::set<std::string> uploaded_early_;  ///< keys
 };
 
 }  // namespace bv::s3

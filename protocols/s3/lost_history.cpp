@@ -14,8 +14,10 @@ result<std::optional<stored_backup>> backup_ahead_of_log(archive& backups, const
   // After the list, so that the log has all events of its own backups.
   BV_ASSIGN(const auto cut, source.take_cut(stop));
   std::uint64_t events = 0;
-  for (storage::shard_id shard; shard.value < cut.last.size(); shard = shard.next())
-    events += source.log->bounds(shard).last_offset.value;
+  for (storage::shard_id shard; shard.value < cut.last.size(); shard = shard.next()) {
+    BV_ASSIGN(const auto bounds, source.log->bounds(shard));
+    events += bounds.last_offset.value;
+  }
   std::optional<stored_backup> largest;
   for (const auto& backup : listed) {
     if (backup.state != backup_state::complete || backup.epoch < cut.epoch || backup.events <= events) continue;

@@ -319,8 +319,9 @@ class backup_upload_service final : public edge::service {
     arguments["to"] = staging_folder_;
     if (settings_.rate_mb > 0) arguments.emplace("rate_mb", settings_.rate_mb);
     remove_staging_folder();
-    BV_ASSIGN(auto summary, environment_.staging_backup()->run(arguments, context));
-    auto uploaded = backups.upload(staging_folder_, name, upload_task(arguments, settings_, context), before_manifest);
+    const auto task = upload_task(arguments, settings_, context);
+    BV_ASSIGN(auto summary, stage_backup(backups, name, environment_.staging_backup, arguments, context, task));
+    auto uploaded = backups.upload(staging_folder_, name, task, before_manifest);
     remove_staging_folder();
     if (!uploaded) return failure(uploaded.error());
     const auto url = to_url(place) + "/" + name;

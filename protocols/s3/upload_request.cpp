@@ -57,6 +57,21 @@ storage::backup_task upload_task(const boost::json::object& arguments, const set
   return task;
 }
 
+result<boost::json::object> stage_backup(archive& backups, const std::string& name,
+                                         const decltype(edge::environment::staging_backup)& make_operation,
+                                         const boost::json::object& arguments, const admin::running& context,
+                                         const storage::backup_task& task) {
+  const std::string folder(arguments.at("to").as_string());
+  bool has_uploaded = false;
+  const auto operation = make_operation([&](const storage::backup_file& file) {
+    has_uploaded = true;
+    return backups.upload_early(folder, name, file, task);
+  });
+  auto summary = operation->run(arguments, context);
+  if (!summary && has_uploaded) static_cast<void>(backups.remove(name));  // if this fails too, prune() deletes it
+  return summary;
+}
+
 boost::json::object summary_of(const increment& added, const location& place, const std::string& program) {
   runtime::log_cursor end;
   for (const auto& shard : added.ends) {

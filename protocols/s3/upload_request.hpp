@@ -5,6 +5,7 @@
 #include <string>
 
 #include "protocols/admin/operation.hpp"
+#include "protocols/edge/environment.hpp"
 #include "protocols/s3/chain_writer.hpp"
 #include "protocols/s3/settings.hpp"
 
@@ -25,5 +26,12 @@ storage::backup_task upload_task(const boost::json::object& arguments, const set
 
 /// The keys of the result of `backup`, for the whole chain.
 boost::json::object summary_of(const increment& added, const location& place, const std::string& program);
+
+/// Makes a backup in the folder `to` of `arguments`. A node that lacks shards uploads most of it meanwhile, as the backup
+/// `name`; a failure deletes those files.
+result<boost::json::object> stage_backup(archive& backups, const std::string& name,
+                                         const decltype(edge::environment::staging_backup)& make_operation,
+                                         const boost::json::object& arguments, const admin::running& context,
+                                         const storage::backup_task& task);
 
 }  // namespace bv::s3

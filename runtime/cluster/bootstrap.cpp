@@ -1,5 +1,7 @@
 #include "runtime/cluster/bootstrap.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <utility>
 
@@ -28,6 +30,11 @@ result<void> check_region_role(const charter& cluster, const bootstrap::wishes& 
 
 bool founded_by(const charter& cluster, node_id who) {
   return std::ranges::any_of(cluster.founders, [who](const auto& one) { return one.node == who.value; });
+}
+
+node_id history_founder(const charter& cluster, storage::shard_id shard) {
+  return node_id{cluster.history_term == 0 ? cluster.history
+                                           : cluster.founders[shard.value % cluster.founders.size()].node};
 }
 
 bootstrap::bootstrap(node_hello self, interconnect& net, const wishes& wanted, note_handler notes)
@@ -82,7 +89,36 @@ void bootstrap::look() {
   for (const auto who : ask) net_.send(who, frames::encode(frames::frame{0, frames::ask_charter{self_.node.value}}));
 }
 
+result<void> bootstrap::check_parts(const hellos_by_name& seeds) const {
+  const auto& own = self_.part;
+  const auto differ = [&own](const std::string& problem) {
+    return failure(error_kind::conflict, "restore_parts_differ",
+                   "this node has part " + own.text() + " of a restore, but " + problem, "[node] data_dir");
+  };
+  if (wanted_.seeds != own.count)
+    return differ("[cluster] seeds must then list exactly " + std::to_string(own.count) + " nodes, including this one");
+  std::map<std::uint16_t, std::string> holders{{own.number, self_.name}};
+  for (const auto& [name, other] : seeds) {
+    if (other.part.count != own.count || other.part.number == 0 || other.part.number > own.count)
+      return differ(fmt::format("node {} has no part of {}: stop it, empty its data directory, and restore its part",
+                                name, own.count));
+    if (other.part.fingerprint != own.fingerprint)
+      return differ(
+          fmt::format("node {} has a part of another backup or point in time: restore all parts with the "
+                      "same --from, --until, --through and --drill",
+                      name));
+    if (const auto [holder, is_new] = holders.emplace(other.part.number, name); !is_new)
+      return differ(fmt::format("nodes {} and {} both have part {}: restore the missing part on one of them",
+                                holder->second, name, other.part.text()));
+  }
+  return {};
+}
+
 void bootstrap::refuse_other_history(const hellos_by_name& seeds) {
+  if (self_.part.count > 0) {
+    if (const auto fit = check_parts(seeds); !fit) outcome_ = failure(fit.error());
+    return;
+  }
   const auto elder = std::ranges::find_if(seeds, [](const auto& one) { return one.second.has_log; });
   if (elder == seeds.end()) return;
   outcome_ = failure(error_kind::conflict, "histories_differ",
@@ -96,7 +132,7 @@ void bootstrap::refuse_other_history(const hellos_by_name& seeds) {
 void bootstrap::found(const hellos_by_name& seeds) {
   const bool another_begins = std::ranges::any_of(seeds, [](const auto& one) { return one.second.has_log; });
   const bool first = seeds.empty() || self_.name < seeds.begin()->first;
-  if (!self_.has_log && (another_begins || !first)) return;
+  if (self_.has_log ? self_.part.number > 1 : another_begins || !first) return;
   charter made{.cluster = wanted_.cluster,
                .shards = wanted_.shards,
                .replicas = wanted_.replicas,
@@ -105,6 +141,13 @@ void bootstrap::found(const hellos_by_name& seeds) {
   made.founders.push_back({self_.node.value, self_.name, self_.address});
   for (const auto& [name, other] : seeds) made.founders.push_back({other.node.value, name, other.address});
   std::ranges::sort(made.founders, {}, &founder::name);
+  if (self_.part.count > 0) {
+    made.history_term = self_.part.term.value;
+    for (const auto& [name, other] : seeds) made.history_term = std::max(made.history_term, other.part.term.value);
+    std::ranges::sort(made.founders, {}, [&](const founder& member) {
+      return (member.name == self_.name ? self_ : seeds.at(member.name)).part.number;
+    });
+  }
   outcome_ = found_cluster{std::move(made), {}};
 }
 
@@ -131,7 +174,7 @@ std::optional<result<found_cluster>> bootstrap::accept(frames::welcome given) {
                        std::to_string(wanted_.shards) + " and " + std::to_string(wanted_.replicas),
                    "[cluster]");
   if (founded_by(cluster, self_.node)) {
-    if (self_.has_log && cluster.history != self_.node.value)
+    if (self_.has_log && (self_.part.count > 0 ? cluster.history_term == 0 : cluster.history != self_.node.value))
       return failure(error_kind::conflict, "log_not_empty",
                      "this node has its own log, but the cluster was founded without it; empty the data directory",
                      "[node] data_dir");

@@ -21,6 +21,9 @@ using frames::founder;
 /// Whether a node was among those who founded the cluster.
 bool founded_by(const charter& cluster, node_id who);
 
+/// The founder whose log of the shard the cluster continues; 0 if all started empty.
+node_id history_founder(const charter& cluster, storage::shard_id shard);
+
 /// The cluster that a node belongs to from now on.
 struct found_cluster {
   charter founded;
@@ -41,6 +44,7 @@ struct found_cluster {
 /// A seed whose logs are not empty, because it was restored from a backup or served alone until now, brings the
 /// cluster its history: then it writes the charter, whatever its name, and the others fill their logs from it.
 /// There can be one such seed only, and it founds or stays alone: logs of one cluster would be corruption to another.
+/// The exception is a restore in parts: every seed then has other shards of the same restore, and part 1 founds.
 ///
 /// Listens to an interconnect of its own, which ends with it: whoever belongs to a cluster says so from the first word.
 /// Threads: any.
@@ -61,7 +65,8 @@ class bootstrap final : public interconnect_listener {
   /// Asks again; to be called now and then until outcome() is there.
   void tick();
   /// Errors: `cluster_mismatch` (what the config says is not what the cluster is), `not_a_member` (it has a log of its
-  /// own), `histories_differ` (another seed has logs too), `log_not_empty` (the cluster's history is not this node's).
+  /// own), `histories_differ` (another seed has logs too), `log_not_empty` (the cluster's history is not this node's),
+  /// `restore_parts_differ` (the seeds are not the parts of one restore).
   [[nodiscard]] std::optional<result<found_cluster>> outcome() const;
   /// For people: whom it waits for.
   [[nodiscard]] std::string waits_for() const;
@@ -82,6 +87,8 @@ class bootstrap final : public interconnect_listener {
   [[nodiscard]] hellos_by_name seeds_met() const;
   void look();
   void found(const hellos_by_name& seeds);
+  /// Errors: `restore_parts_differ`.
+  [[nodiscard]] result<void> check_parts(const hellos_by_name& seeds) const;
   void refuse_other_history(const hellos_by_name& seeds);
   /// Nothing while it is to wait.
   [[nodiscard]] std::optional<result<found_cluster>> accept(frames::welcome given);

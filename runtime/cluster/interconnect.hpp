@@ -10,6 +10,7 @@
 #include "base/bytes.hpp"
 #include "base/result.hpp"
 #include "runtime/replication/types.hpp"
+#include "storage/directory/restored_part.hpp"
 
 namespace bv::runtime {
 
@@ -26,6 +27,7 @@ struct node_hello {
   std::uint32_t feature_level = 1;    ///< what it understands: grows with the versions
   std::uint64_t members_version = 0;  ///< how much of the cluster's membership it knows; see membership
   bool has_log = false;               ///< its logs are not empty; means something while it belongs to no cluster
+  storage::restored_part part = {};   ///< likewise
   friend bool operator==(const node_hello&, const node_hello&) = default;
 };
 

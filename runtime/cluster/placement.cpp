@@ -136,7 +136,7 @@ replication::configuration bootstrap_members(storage::shard_id shard, const char
   replication::configuration members;
   for (const auto one : nodes)
     members.servers.push_back({one, contains(voters, one) ? server_role::voter : server_role::learner});
-  const auto brings = [&](const replication::server& one) { return one.id == cluster.history; };
+  const auto brings = [&](const replication::server& one) { return one.id == history_founder(cluster, shard).value; };
   const auto elder = std::ranges::find_if(members.servers, brings);
   if (elder == members.servers.end() || elder->role == server_role::voter) return members;
   // Nobody else has the log yet: it votes in the place of the last of the circle.

@@ -11,6 +11,8 @@
 #include "storage/backup/cursors.hpp"
 #include "storage/backup/epoch.hpp"
 #include "storage/derived_store.hpp"
+#include "storage/directory/held_shards.hpp"
+#include "storage/directory/restored_part.hpp"
 #include "storage/log_rules.hpp"
 
 namespace bv::runtime {
@@ -131,11 +133,23 @@ result<bool> derived_depends_on_tail(const role_log& log, storage::shard_id shar
 
 }  // namespace
 
+result<std::vector<storage::shard_id>> missing_shards(storage::journal& journal, std::uint16_t shard_count) {
+  std::vector<storage::shard_id> missing;
+  for (storage::shard_id shard{0}; shard.value < shard_count; ++shard.value) {
+    BV_ASSIGN(const bool is_held, storage::holds_shard(journal, shard));
+    if (!is_held) missing.push_back(shard);
+  }
+  return missing;
+}
+
 result<bool> needs_rebuild(const role_log& log, const log_promotion& promotion) {
   BV_TRY(check_shard_count(log, promotion.at.cut));
   BV_ASSIGN(const auto stored, read_stored_cut(log.cell));
   if (stored) return applied_lost_batches(log, stored->cut, promotion);
   if (shards_in_epoch(log, promotion) > 0) return false;
+  // The read models are ahead of the logs that the node has yet to copy.
+  BV_ASSIGN(const auto missing, missing_shards(log.journal, log.shards));
+  if (!missing.empty()) return true;
   BV_ASSIGN(const auto kept, common_prefix(log, promotion.at));
   for (storage::shard_id shard{0}; shard.value < log.shards; ++shard.value) {
     BV_ASSIGN(const bool depends, derived_depends_on_tail(log, shard, kept.last[shard.value]));
@@ -151,13 +165,21 @@ result<void> prepare_as_mirror(const role_log& log, const std::optional<log_prom
     return truncate_to(log, stored->cut);
   }
   BV_TRY(check_not_quarantined(log.journal, log.shards));
+  BV_TRY(storage::check_not_a_part(log.journal));
+  BV_ASSIGN(const auto missing, missing_shards(log.journal, log.shards));
   mirror_cut first{whole_log(log)};
   if (rejoins && shards_in_epoch(log, *rejoins) == 0) {
     BV_TRY(check_shard_count(log, rejoins->at.cut));
     BV_ASSIGN(first.cut, common_prefix(log, rejoins->at));
     first.cursors = rejoins->at.cursors;
+    for (const auto shard : missing) storage::note_shard_held(log.journal, shard, rejoins->at.cut.time);
     BV_TRY(set_cursors_back(log, first.cut, rejoins->at));
     BV_TRY(truncate_to(log, first.cut));
+  } else if (!missing.empty()) {
+    return failure(error_kind::conflict, "region_mismatch",
+                   "this data directory has only some shards, but a follower needs all; start the node with an empty "
+                   "or restored data directory",
+                   "[node] data_dir");
   }
   BV_TRY(write_terms(log, {}));
   return log.cell.write(encode_cut(first));

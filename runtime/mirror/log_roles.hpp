@@ -9,6 +9,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <vector>
 
 #include "runtime/mirror/mirror_cut.hpp"
 
@@ -33,13 +34,18 @@ struct log_promotion {
   storage::term_number term;  ///< the first of the new epoch: storage::term_after_restore()
 };
 
-/// Whether the step that follows removes batches that may have been applied. False once that step has been done.
+/// The shards whose logs the node does not have, in ascending order.
+result<std::vector<storage::shard_id>> missing_shards(storage::journal& journal, std::uint16_t shard_count);
+
+/// Whether the step that follows removes batches that may have been applied, or the log lacks shards. False once
+/// that step has been done.
 result<bool> needs_rebuild(const role_log& log, const log_promotion& promotion);
 
 /// Makes the log a mirror's; call it before every start of a mirror. It discards staged batches after the stored cut. A
 /// log without a stored cut, such as an empty or restored one, is taken whole, and the term of a restore is forgotten.
 /// `rejoins`: the promotion that replaced this node's region. A former primary's log is truncated to its cut, unless it
-/// is a mirror's already. Errors: those of the journal and the cell; `mirror_cut_corrupt`.
+/// is a mirror's already. Errors: those of the journal and the cell; `mirror_cut_corrupt`;
+/// `region_mismatch` or `restored_part` if the log lacks shards, unless it rejoins.
 result<void> prepare_as_mirror(const role_log& log, const std::optional<log_promotion>& rejoins = {});
 
 /// Makes a mirror's log that of a primary: truncates it to the cut, and writes the cursors and the new term. A log that

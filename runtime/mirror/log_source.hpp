@@ -25,8 +25,18 @@ class log_source {
   ///
   /// `with_cursors` adds the subscription cursors, and the cut then contains all that was acknowledged anywhere before
   /// the call. That reads the disk and wakes every Raft group, so ask about once a second while the log grows, and for a
-  /// final cut. Errors: `no_leader`, `not_level`, `stopping`, `cluster_upgrading` (no time can be closed).
+  /// final cut. Errors: `no_leader`, `not_level`, `stopping`, `shard_unavailable`,
+  /// `cluster_upgrading` (no time can be closed).
   virtual void close_cut(bool with_cursors, std::function<void(result<mirror_cut>)> done) = 0;
+
+  /// Calls `done`, on any thread, with the latest cut that this node knows. Errors: `shard_unavailable`.
+  virtual void closed_cut(std::function<void(result<log_cut>)> done) = 0;
+
+  /// Whether this node has the shard's log. If not, read() and position_at() fail with `shard_unavailable`.
+  [[nodiscard]] virtual bool holds(storage::shard_id shard) const = 0;
+  /// As read(), from a replica of a shard that is not held. Calls `done` on any thread, with at least one batch.
+  virtual void fetch(storage::shard_id shard, storage::log_index from, storage::log_index through,
+                     std::size_t size_bytes_max, std::function<void(result<std::vector<shared_bytes>>)> done) = 0;
 
   /// Committed batches from `from` to at most `through`, until `size_bytes_max` is reached; at least one if there is one.
   /// The last one may be a range record that ends after `through`.

@@ -2,12 +2,47 @@
 
 #include <algorithm>
 
+#include "runtime/mirror/replica_calls.hpp"
+#include "runtime/order/stored_stamps.hpp"
 #include "storage/log_rules.hpp"
 
 namespace bv::runtime {
 
+bool node_source::holds(storage::shard_id shard) const { return events_.holds(shard); }
+
+std::vector<storage::shard_id> node_source::shards_not_held() const {
+  std::vector<storage::shard_id> shards;
+  for (storage::shard_id shard; shard.value < events_.shard_count(); shard = shard.next())
+    if (!holds(shard)) shards.push_back(shard);
+  return shards;
+}
+
+void node_source::closed_cut(std::function<void(result<log_cut>)> done) {
+  auto elsewhere = shards_not_held();
+  auto cut = read_closed_cut(stamps_, journal_, elsewhere);
+  // A shard that has gone meanwhile may have been trimmed in a log without batches.
+  for (const auto shard : shards_not_held())
+    if (!std::ranges::binary_search(elsewhere, shard)) return closed_cut(std::move(done));
+  if (elsewhere.empty() || !cut.causal || stamps_.committed().time <= cut.time) return done(std::move(cut));
+  replica_calls::trim(*calls_, std::move(cut), elsewhere, std::move(done));
+}
+
+void node_source::fetch(storage::shard_id shard, storage::log_index from, storage::log_index through,
+                        std::size_t size_bytes_max, std::function<void(result<std::vector<shared_bytes>>)> done) {
+  if (!calls_) return done(read(shard, from, through, size_bytes_max));
+  replica_calls::read(*calls_, shard, from, through, size_bytes_max, std::move(done));
+}
+
+/// A shard's files are removed only after it is no longer held, so the second check covers the whole read.
 result<std::vector<shared_bytes>> node_source::read(storage::shard_id shard, storage::log_index from,
                                                     storage::log_index through, std::size_t size_bytes_max) {
+  if (holds(shard))
+    if (auto batches = read_local(shard, from, through, size_bytes_max); holds(shard)) return batches;
+  return failure(shard_unavailable(shard));
+}
+
+result<std::vector<shared_bytes>> node_source::read_local(storage::shard_id shard, storage::log_index from,
+                                                          storage::log_index through, std::size_t size_bytes_max) {
   through = std::min(through, committed().at(shard.value));
   std::vector<shared_bytes> batches;
   std::size_t size_bytes = 0;
@@ -33,7 +68,10 @@ result<std::vector<shared_bytes>> node_source::read(storage::shard_id shard, sto
 }
 
 result<log_position> node_source::position_at(storage::shard_id shard, storage::log_index index) {
-  if (index <= committed().at(shard.value)) return read_position(journal_, shard, index);
+  if (index <= committed().at(shard.value)) {
+    auto position = read_position(journal_, shard, index);
+    return holds(shard) ? std::move(position) : failure(shard_unavailable(shard));
+  }
   return failure(
       error_kind::unavailable, "not_committed",
       "this node has not committed batch " + std::to_string(index.value) + " of shard " + std::to_string(shard.value));

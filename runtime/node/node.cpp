@@ -7,6 +7,7 @@
 #include "base/schema/contract.hpp"
 #include "runtime/log/gathering.hpp"
 #include "runtime/log/served_projection.hpp"
+#include "runtime/mirror/replica_calls.hpp"
 #include "runtime/node/node_parts.hpp"
 #include "runtime/node/time_closer.hpp"
 #include "runtime/order/stored_stamps.hpp"
@@ -77,6 +78,10 @@ node::node(caf::actor_system& system, storage::store& store, const clock& time, 
         rules->name(), std::make_shared<served_projection>(rules->name(), parts_->log, rules->is_remote(), rounds));
   if (parts_->options.mirror != nullptr) parts_->spawn_mirror();
   parts_->spawn_shards();
+  if (auto* const replicas = calls()) {
+    parts_->source.connect(*replicas);
+    replica_calls::serve(*replicas, parts_->options.cluster->self.node, *store.log, parts_->log, parts_->source);
+  }
   parts_->watch_integrity();
   if (parts_->starts_passive())
     fence(parts_->options.passive.value_or(
@@ -216,13 +221,10 @@ cluster_status node::survey(duration at_most, std::uint64_t facts_request) const
 
 void node::level(duration at_most, std::function<void(result<void>)> done) { parts_->level(at_most, std::move(done)); }
 
-log_cut node::closed_cut() const {
-  return parts_->mirrored ? parts_->mirrored->applied() : read_closed_cut(parts_->log.stamps(), *parts_->store.log);
-}
-
 void node::close_time(std::function<void(result<log_cut>)> done, duration timeout) {
   const auto finish = [this, done = std::move(done)](const result<void>& closed) {
-    done(closed.map([this] { return closed_cut(); }));
+    if (!closed || parts_->mirrored) return done(closed.map([this] { return closed_cut(); }));
+    parts_->source.closed_cut(done);
   };
   if (parts_->stopping) return finish(failure(error_kind::unavailable, "stopping", "the node is stopping"));
   if (parts_->mirrored) return finish(parts_->mirrored->readable());

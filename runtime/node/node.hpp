@@ -188,7 +188,8 @@ class node {
   /// Calls `done`, on some thread, with a cut that this node has committed and that contains everything acknowledged
   /// before the call. Errors: those of level(), and `no_leader`.
   void close_time(std::function<void(result<log_cut>)> done, duration timeout = std::chrono::seconds{10});
-  /// The latest cut that this node knows without asking others. Reads the journal.
+  /// The latest cut that this node knows without asking others. Reads the journal. If a shard is not held, it may
+  /// not be causal: see log_source::closed_cut().
   [[nodiscard]] log_cut closed_cut() const;
 
   /// Rejects all commands from now on with `why`, which must be of kind `unavailable`. Timers, sagas and subscriptions

@@ -56,7 +56,7 @@ struct node::parts {
   const inspector inside{{store, log, types, known, time, options.bounds}};
   durable_mailer mailer;
   ephemeral_channel ephemeral{options.cluster ? options.cluster->net : nullptr};
-  node_source source{*store.log, log, log.stamps(), std::bind_front(&parts::close_cut, this)};
+  node_source source{*store.log, log, log, log.stamps(), std::bind_front(&parts::close_cut, this)};
   std::optional<log_mirror> mirrored;
   caf::actor mirror_worker;
   // These are there in a cluster.
@@ -86,6 +86,8 @@ struct node::parts {
   [[nodiscard]] bool starts_passive() const { return options.passive || options.mirror != nullptr; }
   /// As log_source::close_cut().
   void close_cut(bool with_cursors, std::function<void(result<mirror_cut>)> done);
+  /// The subscription cursors of all shards, each from a replica. Calls `done` on any thread.
+  void read_cursors(std::function<void(result<std::vector<storage::stored_cursor>>)> done);
   void spawn_mirror();
   void connect_feeds();
   void spawn_shards();

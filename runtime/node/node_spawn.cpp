@@ -62,7 +62,7 @@ shard_actor::environment node::parts::environment_of(storage::shard_id shard) {
       cluster_place{cluster.self.node, *links, cluster.group, permits, log.stamps(), integrity, fetcher, log, *calls});
   around.standing = standings[shard.value].get();
   if (founded_by(cluster.founded, cluster.self.node))
-    around.beginning = {bootstrap_members(shard, cluster.founded), node_id{cluster.founded.history}};
+    around.beginning = {bootstrap_members(shard, cluster.founded), history_founder(cluster.founded, shard)};
   return around;
 }
 

@@ -1,5 +1,7 @@
 #include "runtime/order/stored_stamps.hpp"
 
+#include <algorithm>
+
 #include "base/mutation.hpp"
 #include "runtime/order/stamp_bound.hpp"
 #include "storage/backup/restore_point.hpp"
@@ -98,13 +100,16 @@ void load_stamps(stamp_tracker& stamps, storage::store& store) {
   }
 }
 
-log_cut read_closed_cut(const stamp_tracker& stamps, storage::journal& journal) {
+log_cut read_closed_cut(const stamp_tracker& stamps, storage::journal& journal,
+                        std::span<const storage::shard_id> skipped) {
   const auto closed = stamps.closed();
   auto committed = stamps.committed();
   if (closed == end_of_time || (closed == timestamp{} && committed.time > closed)) return committed;
   log_cut cut{.time = closed, .last = committed.last};
   for (std::size_t i = 0; i < cut.last.size() && !mutated("backup-cut-not-closed"); ++i) {
-    const auto prefix = prefix_until(journal, storage::shard_id{static_cast<std::uint16_t>(i)}, cut.last[i], closed);
+    const storage::shard_id shard{static_cast<std::uint16_t>(i)};
+    if (std::ranges::binary_search(skipped, shard)) continue;
+    const auto prefix = prefix_until(journal, shard, cut.last[i], closed);
     if (!prefix) return committed;
     cut.last[i] = prefix->last;
   }

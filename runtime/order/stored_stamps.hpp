@@ -1,5 +1,7 @@
 #pragma once
 
+#include <span>
+
 #include "runtime/order/stamp_tracker.hpp"
 #include "storage/batch.hpp"
 #include "storage/store.hpp"
@@ -26,6 +28,8 @@ timestamp aging_since(storage::journal& journal, storage::shard_id shard, const 
                       timestamp now);
 
 /// The cut at the closed time. If there is none, or the journal cannot be read, what is committed, marked as not causal.
-log_cut read_closed_cut(const stamp_tracker& stamps, storage::journal& journal);
+/// The shards in `skipped`, which ascend, end at what is committed; the caller must move those ends back.
+log_cut read_closed_cut(const stamp_tracker& stamps, storage::journal& journal,
+                        std::span<const storage::shard_id> skipped = {});
 
 }  // namespace bv::runtime

@@ -73,6 +73,9 @@ class preparation {
     report.cut_ns = kept.at.cut.time.ns;
     report.file = file;
     report.complete = state_.caught_up;
+    BV_ASSIGN(const auto missing, missing_shards(log.journal, log.shards));
+    for (const auto shard : missing) report.missing_shards.push_back(shard.value);
+    if (!missing.empty()) notes_({note_level::warning, missing_shards_notice(missing.size())});
     if (!file.empty())
       notes_({note_level::warning, std::to_string(report.lost_commands) + " commands after " +
                                        to_rfc3339(kept.at.cut.time) + " are lost, and were exported to " + file});

@@ -21,6 +21,12 @@ error differs_at(storage::shard_id shard, storage::log_index index, std::string_
               "primary has the right data, or `bv region promote --force` if the follower has"};
 }
 
+result<void> compare_positions(storage::shard_id shard, const log_position& ours, const log_position& theirs) {
+  const bool is_within_range = ours.index > theirs.index && ours.term == theirs.term && ours.stamp >= theirs.stamp;
+  if (ours == theirs || is_within_range) return {};
+  return failure(differs_at(shard, theirs.index, "has another term or stamp at the source"));
+}
+
 bool names_shards_in_order(const std::vector<frames::position>& positions, std::uint16_t shard_count) {
   return !positions.empty() && positions.back().shard < shard_count &&
          std::ranges::adjacent_find(positions, std::greater_equal{}, &frames::position::shard) == positions.end();
@@ -144,10 +150,11 @@ result<bool> source::send_update(node_id reader, stream& current) {
     if (!latest_ || latest_->number < current.next_cut) return false;
     current.target = latest_;
     current.next_cut = latest_->number + 1;
-    BV_TRY(verify(current));
   }
+  BV_ASSIGN(const bool is_verified, verify(reader, current));
+  if (!is_verified) return false;
   frames::update update;
-  BV_TRY(add_pages(current, update));
+  BV_TRY(add_pages(reader, current, update));
   update.has_cut = std::ranges::all_of(current.shards, [&](const shard_progress& progress) {
     return progress.sent >= current.target->cut.last[progress.shard.value];
   });
@@ -157,39 +164,90 @@ result<bool> source::send_update(node_id reader, stream& current) {
   return true;
 }
 
-result<void> source::verify(stream& current) {
-  for (auto& [shard, sent, unverified] : current.shards) {
-    if (!unverified) continue;
-    const auto theirs = *unverified;
+result<bool> source::verify(node_id reader, stream& current) {
+  bool waits = false;
+  for (auto& progress : current.shards) {
+    if (!progress.unverified) continue;
+    const auto shard = progress.shard;
+    const auto theirs = *progress.unverified;
     if (theirs.index > current.target->cut.last[shard.value]) {
       if (copy_as_of_) continue;
       return failure(differs_at(shard, theirs.index, "does not exist at the source"));
     }
+    if (progress.fetch != 0 || !log_.holds(shard)) {
+      fetch(reader, progress, theirs.index);
+      waits = true;
+      continue;
+    }
     BV_ASSIGN(const auto ours, log_.position_at(shard, theirs.index));
-    const bool is_within_range = ours.index > theirs.index && ours.term == theirs.term && ours.stamp >= theirs.stamp;
-    if (ours != theirs && !is_within_range)
-      return failure(differs_at(shard, theirs.index, "has another term or stamp at the source"));
-    unverified.reset();
+    BV_TRY(compare_positions(shard, ours, theirs));
+    progress.unverified.reset();
   }
-  return {};
+  return !waits;
 }
 
-result<void> source::add_pages(stream& current, frames::update& update) {
+result<void> source::add_pages(node_id reader, stream& current, frames::update& update) {
   const auto limit = std::min(current.credit_bytes, current.sent_bytes + update_bytes);
   for (auto& progress : current.shards) {
     const auto last = current.target->cut.last[progress.shard.value];
     frames::page page{.shard = progress.shard.value};
-    while (progress.sent < last && current.sent_bytes < limit) {
-      BV_ASSIGN(const auto batches, log_.read(progress.shard, progress.sent.next(), last, limit - current.sent_bytes));
-      if (batches.empty()) return failure(stream_unknown());
-      page.batches.reserve(page.batches.size() + batches.size());
-      for (const auto& batch : batches) current.sent_bytes += page.batches.emplace_back(*batch).size();
-      BV_ASSIGN(const auto newest, storage::batch_reader::open(*batches.back()));
+    const auto add = [&](const bytes& batch) { current.sent_bytes += page.batches.emplace_back(batch).size(); };
+    while (progress.sent < last && current.sent_bytes < limit && progress.fetch == 0) {
+      if (!progress.fetched.empty()) {
+        add(*progress.fetched.front());
+        progress.fetched.pop_front();
+      } else if (log_.holds(progress.shard)) {
+        BV_ASSIGN(const auto batches,
+                  log_.read(progress.shard, progress.sent.next(), last, limit - current.sent_bytes));
+        if (batches.empty()) return failure(stream_unknown());
+        page.batches.reserve(page.batches.size() + batches.size());
+        for (const auto& batch : batches) add(*batch);
+      } else {
+        fetch(reader, progress, last);
+        break;
+      }
+      BV_ASSIGN(const auto newest, storage::batch_reader::open(page.batches.back()));
       progress.sent = newest.index();
     }
     if (!page.batches.empty()) update.pages.push_back(std::move(page));
   }
   return {};
+}
+
+void source::fetch(node_id reader, shard_progress& progress, storage::log_index last) {
+  if (progress.fetch != 0) return;
+  progress.fetch = ++fetches_;
+  log_.fetch(progress.shard, progress.unverified ? progress.sent : progress.sent.next(), last, update_bytes,
+             [this, post = host_.post, reader, number = fetches_](result<std::vector<shared_bytes>> batches) {
+               post({}, [this, reader, number, batches = std::move(batches)]() mutable {
+                 on_fetched(reader, number, std::move(batches));
+               });
+             });
+}
+
+void source::on_fetched(node_id reader, std::uint64_t number, result<std::vector<shared_bytes>> batches) {
+  const auto found = streams_.find(reader);
+  if (found == streams_.end()) return;
+  auto& shards = found->second.shards;
+  const auto progress = std::ranges::find(shards, number, &shard_progress::fetch);
+  if (progress == shards.end()) return;
+  progress->fetch = 0;
+  const auto taken = batches.and_then([&](const std::vector<shared_bytes>& page) -> result<void> {
+    if (page.empty()) return failure(stream_unknown());
+    const auto theirs = std::exchange(progress->unverified, std::nullopt);
+    if (!theirs) {
+      progress->fetched.assign(page.begin(), page.end());
+      return {};
+    }
+    BV_ASSIGN(const auto ours, storage::batch_reader::open(*page.front()));
+    return compare_positions(progress->shard, {ours.index(), ours.term(), ours.written_at()}, *theirs);
+  });
+  if (!taken) {
+    end(reader, found->second.id, taken.error());
+    streams_.erase(found);
+  } else if (!std::exchange(continues_, true)) {
+    host_.post({}, [this] { send_updates(); });  // after the other responses that have arrived
+  }
 }
 
 frames::cut source::finish_target(stream& current) {

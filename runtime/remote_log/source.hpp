@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <deque>
 #include <functional>
 #include <map>
 #include <memory>
@@ -55,6 +56,9 @@ class source {
     storage::shard_id shard;
     storage::log_index sent;
     std::optional<log_position> unverified;  ///< the reader's position, until this node has compared it
+    // If this node does not hold the shard:
+    std::uint64_t fetch = 0;                ///< the number of the request to a replica; 0 if none is in flight
+    std::deque<shared_bytes> fetched = {};  ///< follow `sent`; at most `update_bytes` and one batch
   };
   struct stream {
     std::uint64_t id = 0;
@@ -73,10 +77,14 @@ class source {
   [[nodiscard]] bool cursors_due() const;
   void on_cut(closed_cut closed, result<mirror_cut> outcome);
   void send_updates();
-  /// False if the stream waits for a cut or for credit.
+  /// False if the stream waits for a cut, for credit or for a replica.
   result<bool> send_update(node_id reader, stream& current);
-  result<void> verify(stream& current);
-  result<void> add_pages(stream& current, frames::update& update);
+  /// False while it waits for a replica.
+  result<bool> verify(node_id reader, stream& current);
+  result<void> add_pages(node_id reader, stream& current, frames::update& update);
+  /// Asks a replica for the batch at the unverified position, or else for the next ones up to `last`.
+  void fetch(node_id reader, shard_progress& progress, storage::log_index last);
+  void on_fetched(node_id reader, std::uint64_t number, result<std::vector<shared_bytes>> batches);
   static frames::cut finish_target(stream& current);
   result<void> send(node_id reader, stream& current, frames::update update) const;
   void end(node_id reader, std::uint64_t id, const error& why) const;
@@ -86,7 +94,7 @@ class source {
   const freshness copy_as_of_;
   std::map<node_id, stream> streams_;
   std::shared_ptr<const closed_cut> latest_;
-  std::uint64_t requests_ = 0, timer_ = 0;
+  std::uint64_t requests_ = 0, timer_ = 0, fetches_ = 0;
   bool closing_ = false, continues_ = false;
   timestamp hurried_until_;
   cursor_list cursors_;

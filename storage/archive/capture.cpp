@@ -4,6 +4,7 @@
 #include <iterator>
 #include <tuple>
 
+#include "storage/backup/cursors.hpp"
 #include "storage/coding.hpp"
 #include "storage/log_rules.hpp"
 #include "storage/rocks/rocks_journal.hpp"
@@ -55,7 +56,7 @@ bool has_lost_records(batch_reader batch) {
   return false;
 }
 
-result<shard_position> position_in(journal& log, shard_id shard, log_index last) {
+result<shard_position> position_in(shard_reader& log, shard_id shard, log_index last) {
   shard_position position{last, {}, {}, {}};
   for (auto index = last; index.value > 0; --index.value) {
     BV_ASSIGN(const auto page, log.read(shard, index, 1));
@@ -71,8 +72,8 @@ result<shard_position> position_in(journal& log, shard_id shard, log_index last)
 }
 
 /// Adds the batches after `end` and moves it, until it reaches `last` or no room is left.
-result<void> add_batches(journal& log, shard_id shard, shard_position& end, log_index last, std::size_t& room_bytes,
-                         segment_body& body) {
+result<void> add_batches(shard_reader& log, shard_id shard, shard_position& end, log_index last,
+                         std::size_t& room_bytes, segment_body& body) {
   while (end.last < last && room_bytes > 0) {
     BV_ASSIGN(auto page, log.read(shard, end.last.next(), std::min(room_bytes, log_page_size_bytes)));
     if (page.empty()) return missing_batch(shard, end.last.next());
@@ -117,10 +118,7 @@ result<std::vector<stored_cursor>> portable_cursors(const store& running) {
   auto* const journal = dynamic_cast<rocks_journal*>(running.log.get());
   if (!journal)
     return failure(error_kind::invalid, "backup_unsupported", "only a store on real files can be backed up");
-  const auto is_portable = [](std::string_view name) {
-    return !name.starts_with("replication/") && !name.starts_with("retention/");
-  };
-  return journal->database().cursors(is_portable, "history/");
+  return journal->database().cursors(is_portable_cursor, "history/");
 }
 
 result<chain_end> end_of_base(const backup_manifest& base) {
@@ -142,11 +140,12 @@ result<chain_end> end_of_chain(const segment_chain& chain, bytes_view last_segme
   return chain_end{head, name.id(), name.number, std::move(header)};
 }
 
-result<bool> is_prefix_of(const chain_end& end, journal& log) {
+result<bool> is_prefix_of(const chain_end& end, shard_reader& log) {
   result<bool> is_prefix = true;
   for (shard_id shard; shard.value < end.header.ends.size(); shard = shard.next()) {
     const auto& expected = end.header.ends[shard.value];
-    if (log.bounds(shard).last < expected.last) return false;
+    BV_ASSIGN(const auto bounds, log.bounds(shard));
+    if (bounds.last < expected.last) return false;
     const auto found = position_in(log, shard, expected.last);
     if (found && *found != expected) return false;
     if (!found) is_prefix = failure(found.error());  // another shard can still show that it is not

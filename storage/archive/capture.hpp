@@ -8,11 +8,11 @@
 #include <vector>
 
 #include "storage/archive/chain.hpp"
-#include "storage/journal.hpp"
+#include "storage/parts/shard_reader.hpp"
 
 namespace bv::storage {
 
-/// A consistent cut that is durable on this node, with everything else that a restore to it needs.
+/// A consistent cut that the source's log has, with everything else that a restore to it needs.
 struct archive_cut {
   timestamp time;                      ///< it contains every write that was acknowledged before this time
   std::vector<log_index> last;         ///< by shard
@@ -23,7 +23,7 @@ struct archive_cut {
 
 /// A node's log. The node must outlive it. Threads: any; the functions block.
 struct log_source {
-  journal* log = nullptr;
+  std::shared_ptr<shard_reader> log;
   std::shared_ptr<const file_cipher> cipher;  ///< null without encryption at rest
   std::function<result<archive_cut>(const std::stop_token&)> take_cut;
   /// Records that a backup outside `[backup] url` reaches this time.
@@ -50,7 +50,7 @@ result<chain_end> end_of_chain(const segment_chain& chain, bytes_view last_segme
 
 /// Whether the chain is a prefix of the log. Call it after taking a cut, so that the log has all that is committed.
 /// Errors: those of the journal; `backup_chain_ended` if retention has dropped the batches that would show it.
-result<bool> is_prefix_of(const chain_end& end, journal& log);
+result<bool> is_prefix_of(const chain_end& end, shard_reader& log);
 
 /// A larger cut is split. It bounds the memory of an upload, and of a restore.
 inline constexpr std::size_t segment_batches_size_bytes_max = std::size_t{8} << 20;

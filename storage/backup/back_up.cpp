@@ -10,6 +10,7 @@
 #include "storage/backup/dropped_records.hpp"
 #include "storage/backup/files.hpp"
 #include "storage/backup/walk.hpp"
+#include "storage/directory/held_shards.hpp"
 #include "storage/log_rules.hpp"
 #include "storage/rocks/files/wal.hpp"
 #include "storage/rocks/rocks_journal.hpp"
@@ -30,15 +31,8 @@ class backup {
     BV_TRY(repair_wal(files_folder(), {options_.task.seam, log_.access_to_files().cipher}, {}));
     BV_TRY(summarize());
     BV_TRY(walk(shards));
-    made_.created_at = options_.created_at;
-    made_.program = options_.program;
-    made_.replicated = !options_.through.empty();
-    made_.cut = options_.cut;
     BV_ASSIGN(made_.store, log_.identity());
-    BV_TRY(add_what_lies_beside());
-    BV_TRY(sync_folder(files_folder()));
-    BV_TRY(publish());
-    return std::move(made_);
+    return publish_backup(folder_, std::move(made_), options_);
   }
 
  private:
@@ -98,6 +92,11 @@ class backup {
     dropped_records dropped;
     std::vector<restored_shard> ends;
     for (std::uint16_t i = 0; i < shards; ++i) {
+      BV_ASSIGN(const auto fed, copied->read_cursor(feed_cursor, shard_id{i}));
+      if (fed.value != 0)
+        return failure(error_kind::unavailable, "shard_not_held",
+                       "this node's files lack a shard, which only its replicas have; make the backup again",
+                       "shard " + std::to_string(i));
       const auto through = options_.through.empty() ? copied->bounds(shard_id{i}).last : options_.through.at(i);
       auto& stamp = made_.chain->stamps.emplace_back();
       BV_ASSIGN(const auto extent, walk_shard(*copied, shard_id{i}, through, at_, [&](const batch_reader& batch) {
@@ -112,23 +111,6 @@ class backup {
     if (dropped.check(ends)) return {};
     return failure(error_kind::unavailable, "events_dropped",
                    "retention dropped events while the backup started; make the backup again");
-  }
-
-  result<void> add_what_lies_beside() {
-    for (const auto& file : options_.beside)
-      BV_TRY(write_file(folder_ + "/" + file.name, file.content, options_.task.seam));
-    made_.beside = summaries_of(options_.beside);
-    return {};
-  }
-
-  result<void> publish() {
-    made_.region = options_.region;
-    made_.epoch = options_.epoch;
-    const auto path = folder_ + "/" + manifest_name;
-    BV_TRY(write_file(path + ".part", to_json(made_), options_.task.seam));
-    BV_TRY(rename_durably(path + ".part", path));
-    const auto parent = fs::path(folder_).parent_path().string();
-    return sync_folder(parent.empty() ? "." : parent);
   }
 
   log_db& log_;
@@ -179,16 +161,40 @@ result<backup_manifest> back_up(const store& running, const std::string& folder,
       return failure(error_kind::invalid, "beginning_dropped",
                      "retention dropped the beginning of the log; the derived store cannot be rebuilt",
                      "shard " + std::to_string(i));
+  return in_backup_folder(folder, options.beside, [&] { return backup(log, folder, options).make(log.shards()); });
+}
+
+result<backup_manifest> in_backup_folder(const std::string& folder, const std::vector<small_file>& beside,
+                                         const std::function<result<backup_manifest>()>& make) {
   bool made = false;
   BV_TRY(prepare(folder, made));
-  auto outcome = backup(log, folder, options).make(log.shards());
+  auto outcome = make();
   if (outcome) return outcome;
   std::error_code ignored;
   fs::remove_all(folder + "/log", ignored);
+  fs::remove_all(folder + "/" + backup_work_folder, ignored);
   fs::remove(folder + "/" + manifest_name + ".part", ignored);
-  for (const auto& file : options.beside) fs::remove(folder + "/" + file.name, ignored);
+  for (const auto& file : beside) fs::remove(folder + "/" + file.name, ignored);
   if (made) fs::remove(folder, ignored);
   return outcome;
+}
+
+result<backup_manifest> publish_backup(const std::string& folder, backup_manifest made, const backup_options& options) {
+  made.created_at = options.created_at;
+  made.program = options.program;
+  made.replicated = !options.through.empty();
+  made.cut = options.cut;
+  made.region = options.region;
+  made.epoch = options.epoch;
+  made.beside = summaries_of(options.beside);
+  for (const auto& file : options.beside) BV_TRY(write_file(folder + "/" + file.name, file.content, options.task.seam));
+  BV_TRY(sync_folder(folder + "/log"));
+  const auto path = folder + "/" + manifest_name;
+  BV_TRY(write_file(path + ".part", to_json(made), options.task.seam));
+  BV_TRY(rename_durably(path + ".part", path));
+  const auto parent = fs::path(folder).parent_path().string();
+  BV_TRY(sync_folder(parent.empty() ? "." : parent));
+  return made;
 }
 
 }  // namespace bv::storage

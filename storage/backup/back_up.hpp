@@ -1,5 +1,6 @@
 #pragma once
 
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -38,8 +39,22 @@ struct backup_options {
 ///
 /// Any thread; blocks. The store must not be closed meanwhile. Errors: `backup_folder_not_empty` (kind conflict),
 /// `backup_unsupported` (the store has no files), `beginning_dropped` (retention took what a restore would need),
-/// `events_dropped` (retention overtook the backup), `journal_corrupt`, `cancelled`, `disk_full`, `disk_failed`.
+/// `shard_not_held` (see gather_backup()), `events_dropped` (retention overtook the backup), `journal_corrupt`,
+/// `cancelled`, `disk_full`, `disk_failed`.
 result<backup_manifest> back_up(const store& running, const std::string& folder, const backup_options& options);
+
+/// Stores a file of a backup that is still being made. The file's name is relative to the backup's folder.
+using backup_file_sink = std::function<result<void>(const backup_file&)>;
+
+/// Inside a backup's folder, while it is made.
+inline constexpr const char* backup_work_folder = "work";
+
+/// Creates the folder if necessary and calls `make`. After a failure, it removes what that has written.
+result<backup_manifest> in_backup_folder(const std::string& folder, const std::vector<small_file>& beside,
+                                         const std::function<result<backup_manifest>()>& make);
+
+/// Completes a manifest that lists the shards and the log's files. Writes the files beside the log, and the manifest last.
+result<backup_manifest> publish_backup(const std::string& folder, backup_manifest made, const backup_options& options);
 
 /// Error `backup_inside_data_dir` (kind invalid): such a backup would be lost with the data.
 result<void> check_outside_data_dir(const std::string& folder, const std::string& data_dir);

@@ -46,6 +46,31 @@ void cursor_writer::write(const std::string& subscription, shard_id shard, event
   log_.write_cursor(subscription, shard, offset);
 }
 
+void note_shard_held(journal& log, shard_id shard, timestamp now) {
+  // Until the leader's cursors have arrived, the history records this node's outdated ones.
+  constexpr duration cursors_arrive_within = std::chrono::minutes{1};
+  log.write_cursor(history_held, shard, event_offset{static_cast<std::uint64_t>((now + cursors_arrive_within).ns)});
+}
+
+result<void> note_history_start(journal& log, shard_id shard) {
+  BV_ASSIGN(const auto since, log.read_cursor(history_since, shard_id{0}));
+  BV_ASSIGN(const auto held, log.read_cursor(history_held, shard));
+  if (held < since) log.write_cursor(history_held, shard, since);
+  return {};
+}
+
+bool is_portable_cursor(std::string_view name) {
+  return !name.starts_with("replication/") && !name.starts_with("retention/");
+}
+
+std::set<shard_id> shards_held_after(const std::vector<stored_cursor>& cursors, timestamp time) {
+  std::set<shard_id> shards;
+  for (const auto& cursor : cursors)
+    if (cursor.subscription == history_held && std::cmp_greater(cursor.offset.value, time.ns))
+      shards.insert(cursor.shard);
+  return shards;
+}
+
 bool cursor_history_covers(const std::vector<stored_cursor>& cursors, timestamp time) {
   return std::ranges::any_of(cursors, [&](const stored_cursor& cursor) {
     return cursor.subscription == history_since && std::cmp_less_equal(cursor.offset.value, time.ns);
@@ -64,6 +89,10 @@ std::vector<stored_cursor> restored_cursors(std::vector<stored_cursor> cursors, 
   // A node that joined after that time began with empty cursors, which say nothing about the cluster's.
   if (dropped_from && !cursor_history_covers(cursors, *dropped_from))
     std::erase_if(earlier, [](const auto& entry) { return entry.second.value == 0; });
+  if (dropped_from) {
+    const auto unknown = shards_held_after(cursors, *dropped_from);
+    std::erase_if(earlier, [&](const auto& entry) { return unknown.contains(entry.first.second); });
+  }
   // The later entries are erased below, but a thinned one also stands for earlier times, which a second restore needs.
   std::vector<stored_cursor> summaries;
   for (const auto& [key, value] : earlier)
@@ -78,11 +107,14 @@ std::vector<stored_cursor> restored_cursors(std::vector<stored_cursor> cursors, 
   }
 
   for (auto& [name, shard, offset] : cursors) {
-    if (shard.value >= ends.size() || name.starts_with("deployed/") || name == history_since) continue;
+    if (shard.value >= ends.size() || name.starts_with("deployed/") || name == history_since || name == history_held)
+      continue;
     const auto& end = ends[shard.value];
     if (const auto key = parse_history_key(name)) {
       if (dropped_from && key->interval > history_interval_of(*dropped_from)) offset = {};
-    } else if (name.starts_with("replication/") || name.starts_with("retention/")) {
+    } else if (name.starts_with("replication/feed/")) {
+      offset = {};
+    } else if (!is_portable_cursor(name)) {
       // These count batches. State records follow the batches that they replace, so they may have been dropped.
       if (offset.value > end.last.value || (dropped_from && name.starts_with("retention/states/"))) offset = {};
     } else {

@@ -12,6 +12,7 @@
 #include <map>
 #include <mutex>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -36,6 +37,14 @@ class cursor_writer {
   std::map<std::string, std::map<shard_id, std::int64_t>> saved_interval_;
 };
 
+/// Records that the node holds the shard from `now` on, and so has no history of its cursors for earlier times.
+void note_shard_held(journal& log, shard_id shard, timestamp now);
+/// Records in the shard when this node's history began, for a copy of the shard's cursors alone.
+result<void> note_history_start(journal& log, shard_id shard);
+
+/// False for the cursors that describe one node's files.
+bool is_portable_cursor(std::string_view name);
+
 /// Where a shard ends after a restore. Batches are restored whole, so it may end before the requested point.
 struct restored_shard {
   log_index last;
@@ -46,6 +55,9 @@ struct restored_shard {
 
 /// Whether `cursors` contain a history that began before `time`. Releases without a cursor history wrote none.
 bool cursor_history_covers(const std::vector<stored_cursor>& cursors, timestamp time);
+
+/// The shards whose history in `cursors` began after `time`, because the node did not hold them then.
+std::set<shard_id> shards_held_after(const std::vector<stored_cursor>& cursors, timestamp time);
 
 /// False for history entries that restored_cursors() neither uses nor changes, so that they need not be loaded.
 bool affects_restore(std::string_view cursor_name, std::optional<timestamp> dropped_from);

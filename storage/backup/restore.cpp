@@ -117,47 +117,12 @@ result<void> copy_files(const std::string& backup, const backup_manifest& of, co
 }
 
 result<void> cut_shards(log_db& log, const restore_plan& plan, timestamp now) {
-  term_number highest;
-  for (std::uint16_t i = 0; i < log.shards(); ++i) {
-    BV_ASSIGN(const auto state, log.read_hard_state(shard_id{i}));
-    highest = std::max({highest, state.term, log.bounds(shard_id{i}).last_term});
-  }
+  BV_ASSIGN(const auto term, restored_term(log, now));
   for (std::uint16_t i = 0; i < log.shards(); ++i) {
     const shard_id shard{i};
     if (plan.shards[i].last < log.bounds(shard).last) log.erase_from(shard, plan.shards[i].last.next());
-    log.put_hard_state(shard, {term_after_restore(highest, now), 0});
+    log.put_hard_state(shard, {term, 0});
   }
-  return {};
-}
-
-result<void> cut_cursors(log_db& log, const restore_plan& plan, backup_extension* extension) {
-  const auto& backup = extension ? extension->base() : plan.backup;  // the log has its cursors
-  const auto& cut = backup.cut;
-  BV_ASSIGN(auto dropped_from, first_beyond(log, plan.shards));
-  if (backup.replicated) {
-    // A node of a cluster may hear of a cursor before it has the batches with the effects.
-    const auto end = cut ? cut->time + duration{1} : backup.created_at;
-    dropped_from = std::min(dropped_from.value_or(end), end);
-  }
-  BV_ASSIGN(auto cursors, log.cursors([&](auto name) { return affects_restore(name, dropped_from); }));
-  const bool has_whole_cut =
-      cut && std::ranges::equal(cut->last, plan.shards, std::less_equal{}, {}, &restored_shard::last);
-  std::vector<stored_cursor> confirmed;
-  if (extension) {
-    BV_ASSIGN(confirmed, extension->confirmed_cursors(log, plan.shards));
-  }
-  if (confirmed.empty() && has_whole_cut) confirmed = cut->cursors;
-  auto limits = plan.shards;
-  // Cursors that count batches describe the backup's files, not what an extension has put in their place.
-  for (std::size_t i = 0; i < limits.size(); ++i) limits[i].last = std::min(limits[i].last, backup.shards[i].last);
-  if (dropped_from && confirmed.empty() &&
-      !((cut || !backup.replicated) && cursor_history_covers(cursors, *dropped_from))) {
-    auto earlier = plan.shards;
-    BV_TRY(cut_before(log, earlier, *dropped_from - subscriptions_set_back));
-    for (std::size_t i = 0; i < limits.size(); ++i) limits[i].last_offset = earlier[i].last_offset;
-  }
-  for (const auto& [name, shard, offset] : restored_cursors(std::move(cursors), limits, dropped_from, confirmed))
-    offset.value == 0 ? log.erase_cursor(name, shard) : log.put_cursor(name, shard, offset);
   return {};
 }
 
@@ -171,7 +136,8 @@ result<void> cut_log(const std::string& folder, const restore_plan& plan, const 
   {
     BV_ASSIGN(const auto log, log_db::open(how));
     log->begin();
-    BV_TRY(cut_cursors(*log, plan, options.extension.get()));
+    BV_ASSIGN(const auto cursors, cursors_after_restore(*log, plan, options.extension.get()));
+    for (const auto& [name, shard, offset] : cursors) log->put_cursor(name, shard, offset);
     BV_TRY(cut_shards(*log, plan, options.now));
     BV_TRY(log->write(true));
     BV_TRY(log->flush());
@@ -248,10 +214,54 @@ result<void> correct_for_clock(log_db& log, restore_plan& plan, const restore_op
   return {};
 }
 
-/// Removes what an earlier restore, of whichever backup, left behind.
-result<void> clear(const std::string& folder, const backup_manifest& of) {
+}  // namespace
+
+result<std::vector<stored_cursor>> cursors_after_restore(log_db& log, const restore_plan& plan,
+                                                         backup_extension* extension) {
+  const auto& backup = extension ? extension->base() : plan.backup;  // the log has its cursors
+  const auto& cut = backup.cut;
+  BV_ASSIGN(auto dropped_from, first_beyond(log, plan.shards));
+  if (backup.replicated) {
+    // A node of a cluster may hear of a cursor before it has the batches with the effects.
+    const auto end = cut ? cut->time + duration{1} : backup.created_at;
+    dropped_from = std::min(dropped_from.value_or(end), end);
+  }
+  BV_ASSIGN(auto cursors, log.cursors([&](auto name) { return affects_restore(name, dropped_from); }));
+  const bool has_whole_cut =
+      cut && std::ranges::equal(cut->last, plan.shards, std::less_equal{}, {}, &restored_shard::last);
+  std::vector<stored_cursor> confirmed;
+  if (extension) {
+    BV_ASSIGN(confirmed, extension->confirmed_cursors(log, plan.shards));
+  }
+  if (confirmed.empty() && has_whole_cut) confirmed = cut->cursors;
+  auto limits = plan.shards;
+  // Cursors that count batches describe the backup's files, not what an extension has put in their place.
+  for (std::size_t i = 0; i < limits.size(); ++i) limits[i].last = std::min(limits[i].last, backup.shards[i].last);
+  if (dropped_from && confirmed.empty()) {
+    const bool has_history = (cut || !backup.replicated) && cursor_history_covers(cursors, *dropped_from);
+    const auto without_history = shards_held_after(cursors, *dropped_from);
+    auto earlier = plan.shards;
+    if (!has_history || !without_history.empty())
+      BV_TRY(cut_before(log, earlier, *dropped_from - subscriptions_set_back));
+    for (shard_id shard; shard.value < limits.size(); shard = shard.next())
+      if (!has_history || without_history.contains(shard))
+        limits[shard.value].last_offset = earlier[shard.value].last_offset;
+  }
+  return restored_cursors(std::move(cursors), limits, dropped_from, confirmed);
+}
+
+result<term_number> restored_term(log_db& log, timestamp now) {
+  term_number highest;
+  for (std::uint16_t i = 0; i < log.shards(); ++i) {
+    BV_ASSIGN(const auto state, log.read_hard_state(shard_id{i}));
+    highest = std::max({highest, state.term, log.bounds(shard_id{i}).last_term});
+  }
+  return term_after_restore(highest, now);
+}
+
+result<void> clear_restore(const std::string& folder, const backup_manifest& backup) {
   std::vector<std::string> names{"log", drill_file, primary_region_file};
-  for (const auto& file : of.beside) names.push_back(file.name);
+  for (const auto& file : backup.beside) names.push_back(file.name);
   for (const auto& name : names) {
     std::error_code code;
     fs::remove_all(folder + "/" + name, code);
@@ -261,8 +271,8 @@ result<void> clear(const std::string& folder, const backup_manifest& of) {
   return {};
 }
 
-/// With an extension, it builds the extended log in the folder `copy`. Only a plan for the whole log needs none.
-result<restore_plan> make_plan(const std::string& backup, const restore_options& options, const std::string& copy) {
+result<restore_plan> plan_restore_in(const std::string& backup, const restore_options& options,
+                                     const std::string& copy) {
   const auto& extension = options.extension;
   std::optional<restore_point_finder> point;
   if (options.through || options.until) {
@@ -306,8 +316,6 @@ result<restore_plan> make_plan(const std::string& backup, const restore_options&
   return plan;
 }
 
-}  // namespace
-
 std::uint64_t restore_plan::events() const {
   std::uint64_t sum = 0;
   for (std::size_t i = 0; i < shards.size(); ++i)
@@ -322,7 +330,8 @@ std::uint64_t restore_plan::events_left_out() const {
 }
 
 result<restore_plan> plan_restore(const std::string& backup, const restore_options& options) {
-  return make_plan(backup, options, options.extension && (options.until || options.through) ? options.work_folder : "");
+  return plan_restore_in(backup, options,
+                         options.extension && (options.until || options.through) ? options.work_folder : "");
 }
 
 result<std::string> restore_target(const std::string& data_dir) {
@@ -341,21 +350,25 @@ result<restore_plan> restore(const std::string& backup, const std::string& data_
   }
   const auto half_done = target + ".restoring";
   BV_ASSIGN(const auto lock, folder_lock::take(half_done));
-  BV_TRY(clear(half_done, options.extension ? options.extension->base() : plan.backup));
+  BV_TRY(clear_restore(half_done, options.extension ? options.extension->base() : plan.backup));
   if (options.extension) {
-    auto extended = make_plan(backup, options, half_done);
+    auto extended = plan_restore_in(backup, options, half_done);
     if (std::error_code ignored; !extended) fs::remove_all(half_done, ignored);
     BV_ASSIGN(plan, std::move(extended));
   } else {
     BV_TRY(copy_files(backup, plan.backup, half_done, options.task));
   }
   BV_TRY(cut_log(half_done, plan, options));
+  return finish_restore(half_done, target, plan, options).map([&] { return std::move(plan); });
+}
+
+result<void> finish_restore(const std::string& folder, const std::string& target, const restore_plan& plan,
+                            const restore_options& options) {
   if (options.is_drill && std::ranges::count(plan.backup.beside, std::string(drill_file), &backup_file::name) == 0)
-    BV_TRY(write_file(half_done + "/" + drill_file, drill_file_text, options.task.seam));
-  BV_TRY(sync_folder(half_done + "/log"));
-  BV_TRY(sync_folder(half_done));
-  BV_TRY(rename_durably(half_done, target));
-  return plan;
+    BV_TRY(write_file(folder + "/" + drill_file, drill_file_text, options.task.seam));
+  BV_TRY(sync_folder(folder + "/log"));
+  BV_TRY(sync_folder(folder));
+  return rename_durably(folder, target);
 }
 
 }  // namespace bv::storage

@@ -105,4 +105,21 @@ result<std::string> restore_target(const std::string& data_dir);
 /// `data_dir_locked` (another restore is at it), `disk_full`, `disk_failed`.
 result<restore_plan> restore(const std::string& backup, const std::string& data_dir, const restore_options& options);
 
+// The steps of restore(), for restore_part().
+
+/// As plan_restore(). With an extension, it builds the extended log in the empty folder `copy`; only a plan for the
+/// whole log needs none.
+result<restore_plan> plan_restore_in(const std::string& backup, const restore_options& options,
+                                     const std::string& copy);
+/// The cursors of the backup's `log` that a restore may change, with their new values. An offset of 0 means "erase".
+result<std::vector<stored_cursor>> cursors_after_restore(log_db& log, const restore_plan& plan,
+                                                         backup_extension* extension);
+/// The term that starts the new epoch.
+result<term_number> restored_term(log_db& log, timestamp now);
+/// Removes what an earlier restore, of whichever backup, left in the folder.
+result<void> clear_restore(const std::string& folder, const backup_manifest& backup);
+/// Makes the folder durable, and gives it the name `target`.
+result<void> finish_restore(const std::string& folder, const std::string& target, const restore_plan& plan,
+                            const restore_options& options);
+
 }  // namespace bv::storage

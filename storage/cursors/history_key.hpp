@@ -2,6 +2,7 @@
 // than the move that it records:
 //
 //   history/since                      in shard 0: when the history began, in nanoseconds
+//   history/held                       when this shard's history began, if the node did not always hold the shard
 //   history/{interval}/{subscription}  the cursor's earlier value plus 1, because 0 means "absent"
 #pragma once
 
@@ -18,6 +19,7 @@ namespace bv::storage {
 /// Part of the stored names: never change it.
 inline constexpr duration cursor_history_interval = std::chrono::seconds{1};
 inline constexpr std::string_view history_prefix = "history/", history_since = "history/since";
+inline constexpr std::string_view history_held = "history/held";
 
 inline std::int64_t history_interval_of(timestamp time) { return time.ns / cursor_history_interval.count(); }
 

@@ -3,6 +3,7 @@
 #include <filesystem>
 
 #include "storage/coding.hpp"
+#include "storage/directory/restored_part.hpp"
 #include "storage/replay.hpp"
 #include "storage/rocks/derived_db.hpp"
 #include "storage/rocks/files/directory_check.hpp"
@@ -141,6 +142,7 @@ result<store> open_checked_store(const store_options& options, folder_lock lock,
   auto opened_log =
       std::make_unique<rocks_journal>(std::move(log), std::make_shared<folder_lock>(std::move(lock)), options);
   auto& journal = *opened_log;
+  if (options.catches_up) BV_TRY(check_not_a_part(journal));
   BV_ASSIGN(auto db, open_derived(options, journal.database(), survey.required.derived_generation));
   auto derived = std::make_unique<rocks_derived>(db, options.shards, [&journal] { return journal.written_bytes(); });
   db->set_hooks({[&journal] { return journal.sync(); }, [&journal](const error& why) { journal.fail(why); }});

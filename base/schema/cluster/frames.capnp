@@ -105,9 +105,10 @@ struct Charter {
   cluster @0 :UInt64;
   shards @1 :UInt16;
   replicas @2 :UInt16;
-  founders @3 :List(Founder) $Bv.doc("By name.");
+  founders @3 :List(Founder) $Bv.doc("By name, or by their parts of a restore.");
   history @4 :UInt64 $Bv.doc("The founder whose logs the cluster continues, as after a restore; 0 if all started empty.");
   regionRole @5 :RegionRole $Bv.doc("Set only in a Welcome. A follower's cluster does not hold the main log.");
+  historyTerm @6 :UInt64 $Bv.doc("Not 0 if each founder brings one part of a restore: the term that starts its epoch.");
 }
 
 # A node that belongs to no cluster yet asks one that does; or a member asks another how it stands.

@@ -23,6 +23,10 @@ struct Hello {
   apps @11 :Text $Bv.optional $Bv.maxLength(500) $Bv.pattern("[a-z0-9_,]*") $Bv.doc("The applications that are on, separated by commas. Absent: the program's default.");
   reservedNames @12 :List(Text) $Bv.doc("Types (type:NAME) and sagas (saga:NAME) of applications that are off and have stored data.");
   settingDigests @13 :List(UInt64) $Bv.doc("Of the settings that all nodes must share: a hash of the name in the upper half, and of the value in the lower.");
+  partNumber @14 :UInt16;
+  partCount @15 :UInt16 $Bv.doc("Not 0 if the node's log is one part of a restore. See storage/directory/restored_part.hpp.");
+  partFingerprint @16 :UInt64;
+  partTerm @17 :UInt64;
 }
 
 struct Refusal {

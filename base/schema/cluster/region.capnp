@@ -62,6 +62,7 @@ struct RejoinReport {
   lostEvents @5 :UInt64;
   mergedCommands @6 :UInt64 $Bv.doc("Those of the lost commands that were queued for import.");
   complete @7 :Bool $Bv.doc("False if the node could not catch up with its cluster first. Use another node's export then.");
+  missingShards @8 :List(UInt16) $Bv.doc("The node did not hold them. Their replicas export their lost commands.");
 }
 
 # What a node sends to all linked nodes, on change and periodically.
@@ -103,6 +104,7 @@ struct Standing {
   cluster @29 :UInt64 $Bv.doc("The ID of its cluster; a single node's link ID. 0 from older versions.");
   history @30 :UInt64 $Bv.doc("The epoch of the last restore or promotion in its log.");
   secondCopy @31 :Problem $Bv.doc("A copy of another node that it rejects, so that every node's status shows it.");
+  partialCopies @32 :Bool $Bv.doc("Its cluster keeps a shard's log on the shard's replicas only.");
 }
 
 # What the next start must do to the data directory.

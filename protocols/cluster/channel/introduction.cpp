@@ -31,6 +31,10 @@ bytes encode_hello(const introduction& of) {
   said.feature_level = of.hello.feature_level;
   said.members_version = of.hello.members_version;
   said.has_log = of.hello.has_log;
+  said.part_number = of.hello.part.number;
+  said.part_count = of.hello.part.count;
+  said.part_fingerprint = of.hello.part.fingerprint;
+  said.part_term = of.hello.part.term.value;
   said.meaning = of.meaning;
   said.meanings = of.meanings;
   said.caf_node = of.caf_node;
@@ -48,13 +52,20 @@ result<introduction> decode_hello(bytes_view data) {
   if (read) read = encoded::validate(said);
   if (!read)
     return failure(error_kind::invalid, "hello_malformed", "cannot parse the peer's hello: " + read.error().message);
-  return introduction{{runtime::node_id(said.node), said.cluster, std::move(said.name), std::move(said.address),
-                       said.feature_level, said.members_version, said.has_log},
-                      said.instance,
-                      said.meaning,
-                      std::move(said.meanings),
-                      std::move(said.caf_node),
-                      {std::move(said.apps), std::move(said.reserved_names), std::move(said.setting_digests)}};
+  return introduction{
+      {runtime::node_id(said.node),
+       said.cluster,
+       std::move(said.name),
+       std::move(said.address),
+       said.feature_level,
+       said.members_version,
+       said.has_log,
+       {said.part_number, said.part_count, said.part_fingerprint, storage::term_number{said.part_term}}},
+      said.instance,
+      said.meaning,
+      std::move(said.meanings),
+      std::move(said.caf_node),
+      {std::move(said.apps), std::move(said.reserved_names), std::move(said.setting_digests)}};
 }
 
 bytes encode_refusal(const error& why) {

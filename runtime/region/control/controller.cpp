@@ -190,6 +190,7 @@ void controller::describe_self() {
   if (const auto* const known = env_.cluster.members()) {
     const auto view = known->now();
     self_.cluster = known->founded().cluster;
+    self_.partial_copies = view->state.partial;
     if (view->version > 0) self_.used_feature_level = members::feature_level(view->state);
     for (const auto& member : members().founders) self_.members.push_back(member.name);
   } else {

@@ -8,7 +8,7 @@
 #include "base/trace_context.hpp"
 #include "runtime/cluster/members.hpp"
 #include "runtime/entities/remote_type.hpp"
-#include "runtime/mirror/mirror_cut.hpp"
+#include "runtime/mirror/log_roles.hpp"
 #include "runtime/region/control/json_object.hpp"
 #include "storage/backup/epoch.hpp"
 
@@ -118,15 +118,23 @@ const aggregate_type* lost_export::find_aggregate(std::string_view type) const {
   return nullptr;
 }
 
+std::string missing_shards_notice(std::size_t count) {
+  return "This node does not hold " + std::to_string(count) +
+         " shards, so its count and its export lack their lost commands. Combine the exports of all nodes.";
+}
+
 result<operation_plan> preview_export(storage::journal& journal, log_cut kept,
                                       std::vector<std::shared_ptr<const aggregate_type>> aggregates) {
+  BV_ASSIGN(const auto missing, missing_shards(journal, static_cast<std::uint16_t>(kept.last.size())));
   BV_ASSIGN(auto shared, shared_history(journal, std::move(kept)));
   lost_export lost(journal, std::move(shared), std::move(aggregates));
   while (true) {
     BV_ASSIGN(const auto lines, lost.next());
-    if (lines.empty())
-      return operation_plan{.lost_commands = lost.counts().lost_commands, .steps = lost.revocation_notices()};
+    if (lines.empty()) break;
   }
+  operation_plan plan{.lost_commands = lost.counts().lost_commands, .steps = lost.revocation_notices()};
+  if (!missing.empty()) plan.steps.push_back(missing_shards_notice(missing.size()));
+  return plan;
 }
 
 result<log_cut> shared_history(storage::journal& journal, log_cut kept) {

@@ -51,6 +51,9 @@ class lost_export {
   std::vector<std::string> to_repeat_;
 };
 
+/// For the operator, if the node lacks `count` shards.
+std::string missing_shards_notice(std::size_t count);
+
 /// What an export would find: sets `lost_commands`, and the revocation_notices() as `steps`.
 result<operation_plan> preview_export(storage::journal& journal, log_cut kept,
                                       std::vector<std::shared_ptr<const aggregate_type>> aggregates);

@@ -70,6 +70,16 @@ problem find_promotion_obstacle(const situation& now) {
   return checked ? problem{} : problem{checked.error().code, checked.error().message};
 }
 
+/// For a plan that makes the region of `node` a follower.
+operation_plan with_copies_notice(operation_plan plan, const standing& node) {
+  if (node.partial_copies)
+    plan.steps.push_back(
+        fmt::format("Each node of region {} then copies the shards that it lacks, and needs room for the whole log. "
+                    "The region can be promoted again once a majority has finished.",
+                    node.region));
+  return plan;
+}
+
 result<operation_plan> plan_switch(const situation& now) {
   if (now.self.role == role::fenced) return wrong_role(now, "run `bv region rejoin` first");
   const auto* const primary = find_current(now, is_ready_primary);
@@ -85,13 +95,14 @@ result<operation_plan> plan_switch(const situation& now) {
   if (!follower)
     return failure(error_kind::unavailable, "region_not_following",
                    "a majority of the follower's nodes must be linked and following; see `bv region status`");
-  return operation_plan{
+  operation_plan plan{
       .kind = operation_kind::switch_over,
       .primary_region = follower->region,
       .lag = lag_of(*follower),
       .steps = {fmt::format("Region {} stops accepting writes.", primary->region),
                 fmt::format("Region {} reads the rest of the log and becomes the primary.", follower->region),
                 fmt::format("Region {} becomes the follower. Nothing is lost.", primary->region)}};
+  return with_copies_notice(std::move(plan), *primary);
 }
 
 result<operation_plan> plan_promotion(const operation_request& request, const situation& now,
@@ -131,12 +142,13 @@ result<operation_plan> plan_rejoin(const situation& now) {
   BV_ASSIGN(const auto kept, kept_history(now.state));
   const auto cut = kept.at.cut.time;
   const auto& primary = now.state.record.back().region;
-  return operation_plan{.kind = operation_kind::rejoin,
-                        .primary_region = primary,
-                        .cut = cut,
-                        .steps = {fmt::format("Each node exports the commands after {} to a file.", to_rfc3339(cut)),
-                                  "Mergeable commands, erasures and final revocations are queued for the primary.",
-                                  fmt::format("Each node removes them from its log and follows region {}.", primary)}};
+  operation_plan plan{.kind = operation_kind::rejoin,
+                      .primary_region = primary,
+                      .cut = cut,
+                      .steps = {fmt::format("Each node exports the commands after {} to a file.", to_rfc3339(cut)),
+                                "Mergeable commands, erasures and final revocations are queued for the primary.",
+                                fmt::format("Each node removes them from its log and follows region {}.", primary)}};
+  return with_copies_notice(std::move(plan), now.self);
 }
 
 result<operation_plan> plan_reseed(const situation& now) {

@@ -46,6 +46,8 @@ std::string rejoin_json(const rejoin_report& report) {
   json_object json;
   json.number("epoch", report.epoch).time("at", timestamp{report.at_ns}).time("cut", timestamp{report.cut_ns});
   json.text("file", report.file).number("lostCommands", report.lost_commands).number("lostEvents", report.lost_events);
+  if (!report.missing_shards.empty())
+    json.list("missingShards", report.missing_shards, [](std::uint16_t shard) { return std::to_string(shard); });
   return json.number("mergedCommands", report.merged_commands).flag("complete", report.complete).finish();
 }
 

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "base/hash.hpp"
+#include "runtime/shard_of.hpp"
 #include "storage/batch.hpp"
 #include "storage/journal.hpp"
 
@@ -11,6 +12,7 @@ namespace bv::runtime::region {
 
 result<bool> import_search::contains(const entity_key& entity, const import_record& record, std::uint64_t version,
                                      std::optional<std::uint64_t>& searched) {
+  if (!events_.holds(shard_of(entity, events_.shard_count()))) return false;  // the command IDs are on its replicas
   if (const auto previous = searched_.find(entity); !searched && previous != searched_.end())
     searched = previous->second;
   const auto found = find(entity, record, searched, version);

@@ -36,7 +36,7 @@ struct archived_node : backed_up {
     for (shard_id each; each.value < 4; each = each.next()) whole_log.last.push_back(now.log->bounds(each).last);
     return whole_log;
   }
-  [[nodiscard]] log_source source() const { return {now.log.get(), cipher, {}}; }
+  [[nodiscard]] log_source source() const { return {std::make_shared<journal_reader>(*now.log), cipher, {}}; }
   [[nodiscard]] std::string path_of(const segment_name& name) const {
     return target + "/" + segments_folder + name.text();
   }
@@ -169,8 +169,9 @@ TEST_CASE("archive: a log with the same indexes, terms and offsets but other sta
   archived_node node;
   backed_up twin;
   twin.write_some(4);
-  CHECK(is_prefix_of(node.end, *node.now.log).value());
-  CHECK_FALSE(is_prefix_of(node.end, *twin.now.log).value());
+  CHECK(is_prefix_of(node.end, *node.source().log).value());
+  journal_reader twin_log(*twin.now.log);
+  CHECK_FALSE(is_prefix_of(node.end, twin_log).value());
 }
 
 TEST_CASE("archive: a chain ends if retention has dropped a record that it lacks") {

@@ -3,6 +3,7 @@
 #include <unistd.h>
 
 #include <boost/json.hpp>
+#include <charconv>
 #include <cstdio>
 #include <filesystem>
 
@@ -12,6 +13,7 @@
 #include "storage/backup/epoch.hpp"
 #include "storage/backup/restore.hpp"
 #include "storage/backup/verify.hpp"
+#include "storage/parts/restore_part.hpp"
 #include "tools/cli/admin/answers.hpp"
 #include "tools/cli/admin/progress_line.hpp"
 #include "tools/cli/admin/remote_backups.hpp"
@@ -115,6 +117,23 @@ result<void> end_at_cursor(storage::restore_options& point, const std::string& b
   return {};
 }
 
+/// Sets only the number and the count, which is 0 for an empty text.
+result<storage::restored_part> parse_part(const std::string& text) {
+  storage::restored_part part;
+  if (text.empty()) return part;
+  const auto slash = std::min(text.find('/'), text.size());
+  const auto read = [](std::string_view digits, std::uint16_t& number) {
+    const auto [end, problem] = std::from_chars(digits.data(), digits.data() + digits.size(), number);
+    return problem == std::errc{} && end == digits.data() + digits.size();
+  };
+  if (slash < text.size() && read(text.substr(0, slash), part.number) && read(text.substr(slash + 1), part.count) &&
+      part.number >= 1 && part.number <= part.count && part.count >= 2)
+    return part;
+  return failure(error_kind::invalid, "bad_arguments",
+                 "a part is K/N, such as 2/5: N is the number of nodes, at least 2, and K is between 1 and N",
+                 "--part");
+}
+
 json::object plan_summary(const storage::restore_plan& plan) {
   json::array shards;
   for (const auto& shard : plan.shards) {
@@ -135,6 +154,9 @@ void print_restored(const restore_command_options& asked, const json::object& sa
               said.at("cursor").as_string().c_str());
   std::error_code unknown;
   const bool is_drill = std::filesystem::exists(asked.data_dir + "/" + storage::drill_file, unknown);
+  if (!asked.verify_only && !asked.part.empty())
+    std::printf("this directory has part %s of them; restore each other part on another node, with the same options\n",
+                asked.part.c_str());
   if (!asked.verify_only)
     std::printf("start the node with %sBV_NODE_DATA_DIR=%s: it rebuilds the derived store, then serves\n",
                 is_drill ? "--drill and " : "", asked.data_dir.c_str());
@@ -184,16 +206,21 @@ int run_restore_command(const restore_command_options& options) {
                    {error_kind::invalid, "data_dir_missing", "specify the directory to create with --data-dir"});
   const auto point = point_of(options);
   if (!point) return give_up("restore", point.error());
+  const auto part = parse_part(options.part);
+  if (!part) return give_up("restore", part.error());
   const auto made = [&]() -> result<storage::restore_plan> {
     progress_line line(stderr, ::isatty(STDERR_FILENO) != 0);
     auto how = *point;
     BV_ASSIGN(how.task, task_shown_on(line, options.json, options.encryption_key_file));
-    const backup_source source{options.from, options.node, options.verify_only ? "" : options.data_dir};
+    const backup_source source{options.from, options.node, options.verify_only ? "" : options.data_dir,
+                               options.work_dir};
     return with_local_backup(source, how, line, [&](const local_backup& local) -> result<storage::restore_plan> {
       const auto& from = local.folder;
       if (!options.through.empty()) BV_TRY(end_at_cursor(how, from, options.through));
       BV_TRY(check_readable(local.contracts_folder, options.hosted));
-      return options.verify_only ? storage::plan_restore(from, how) : storage::restore(from, options.data_dir, how);
+      if (options.verify_only) return storage::plan_restore(from, how);
+      if (part->count > 0) return storage::restore_part(from, options.data_dir, part->number, part->count, how);
+      return storage::restore(from, options.data_dir, how);
     });
   }();
   if (!made) return give_up("restore", made.error());

@@ -22,6 +22,8 @@ struct restore_command_options {
   std::string from, data_dir;
   std::string through;      ///< a cursor of the event log; empty: all
   std::string until;        ///< RFC 3339; empty: all
+  std::string part;         ///< `K/N`; empty: all shards
+  std::string work_dir;     ///< for downloads and copies of the backup; empty: beside the data directory
   bool consistent = false;  ///< restore the latest consistent cut of an inconsistent backup
   bool as_is = false;       ///< restore everything, consistent or not
   bool is_drill = false;

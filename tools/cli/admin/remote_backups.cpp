@@ -154,21 +154,22 @@ bool make_private_folder(const std::string& path) {
 
 /// A repeated command gets the same folder. It depends on the prefix and not on the backup, so that commands which keep
 /// failing for `latest` leave only one download.
-result<download_folder> take_download_folder(const std::string& restore_to, const std::string& prefix_url) {
-  if (!restore_to.empty()) {
-    BV_ASSIGN(const auto target, storage::restore_target(restore_to));
-    return lock_download_folder(target + ".downloading");
+result<download_folder> take_download_folder(const backup_source& source, const std::string& prefix_url) {
+  if (!source.restore_to.empty()) {
+    BV_ASSIGN(const auto target, storage::restore_target(source.restore_to));
+    if (source.work_dir.empty()) return lock_download_folder(target + ".downloading");
   }
   std::error_code code;
   const auto name = "bv-download-" + std::to_string(::geteuid()) + "-" + std::to_string(hash64(prefix_url)) + "-";
-  const auto stem = (std::filesystem::temp_directory_path(code) / name).string();
+  const std::filesystem::path work_dir = source.work_dir;
+  const auto stem = ((work_dir.empty() ? std::filesystem::temp_directory_path(code) : work_dir) / name).string();
   for (int number = 0; !code && number < temporary_downloads_max; ++number) {
     const auto path = stem + std::to_string(number);
     if (!make_private_folder(path)) continue;
     if (auto folder = lock_download_folder(path)) return folder;
   }
-  return failure(error_kind::unavailable, "disk_failed", "cannot create a temporary directory; check TMPDIR",
-                 stem + "*");
+  return failure(error_kind::unavailable, "disk_failed",
+                 "cannot create a temporary directory; check TMPDIR or --work-dir", stem + "*");
 }
 
 /// While it exists, SIGINT and SIGTERM print a text before they end the process. At most one may exist.
@@ -292,7 +293,7 @@ result<storage::restore_plan> with_backup_directory(const backup_source& source,
   auto plan = [&]() -> result<storage::restore_plan> {
     BV_ASSIGN(const auto segments, storage::chain_reader::open(folder, options.until, options.task.cipher));
     if (!segments) return read({folder, folder});
-    BV_ASSIGN(const auto scratch, take_download_folder(source.restore_to, folder));
+    BV_ASSIGN(const auto scratch, take_download_folder(source, folder));
     auto outcome = read_with_segments(folder, segments, scratch.path, options, read);
     fs::remove_all(scratch.path, ignored);
     return outcome;
@@ -323,7 +324,7 @@ result<storage::restore_plan> with_local_backup(const backup_source& source, sto
     return failure(error_kind::invalid, "bad_arguments",
                    "the URL must end with /latest, or with a name that `bv admin backups` lists", "--from");
   BV_ASSIGN(auto remote, open_remote_archive(source.node, url.substr(0, last_slash), line));
-  BV_ASSIGN(const auto download, take_download_folder(source.restore_to, remote.url));
+  BV_ASSIGN(const auto download, take_download_folder(source, remote.url));
   const auto folder = download.path + "/backup";
   const auto kept_text = "the download stays in " + download.path + "; repeat the command to resume it, or delete it";
   const exit_notice on_signal(kept_text);

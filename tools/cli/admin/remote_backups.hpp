@@ -17,6 +17,7 @@ struct backup_source {
   std::string from;  ///< a backup's directory, `ARCHIVE/NAME`, `ARCHIVE/latest` or an archive's directory
   node_place node;
   std::string restore_to = {};  ///< a download goes beside it; empty: to the temporary directory
+  std::string work_dir = {};    ///< if set, a download goes there instead
 };
 
 struct local_backup {

@@ -229,6 +229,14 @@ void add_backups(CLI::App& admin, const std::shared_ptr<const node_place>& place
       "--consistent", back->consistent, "If the backup is not a consistent cut, restore its latest consistent cut");
   restore->add_flag("--as-is", back->as_is, "Restore everything, even effects whose causes are missing")
       ->excludes(consistent);
+  restore
+      ->add_option("--part", back->part,
+                   "K/N: restore only the shards of the Kth of N nodes, which then found the cluster together")
+      ->check(not_empty);
+  restore
+      ->add_option("--work-dir", back->work_dir,
+                   "A directory with room for a download from S3, and with --part for a copy of a backup with segments")
+      ->check(CLI::ExistingDirectory);
   restore->add_flag("--drill", back->is_drill, "Mark the directory as a drill, which only `bv node --drill` can start");
   restore->add_flag("--verify-only", back->verify_only, "Report what would be restored, and write nothing");
   restore->add_option("--encryption-key-file", back->encryption_key_file,

@@ -33,6 +33,8 @@ void print_last_promotion(const boost::json::value& promotion) {
 
 void print_last_rejoin(const boost::json::value& rejoin) {
   const auto file = region_field(rejoin, "/file");
+  if (rejoin.as_object().contains("missingShards"))
+    fmt::print("This node held only some shards. The other nodes list the lost commands of the rest.\n");
   if (file.empty()) return fmt::print("This node rejoined at {} and lost nothing.\n", region_field(rejoin, "/at"));
   fmt::print(
       "This node rejoined at {}. It had {} commands after the cut; {} of them are merged into the new history.\n",

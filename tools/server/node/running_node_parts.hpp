@@ -104,7 +104,7 @@ struct running_node::parts {
   result<void> open_door();
   result<void> find_seat(folder_history history, const std::function<bool()>& cancelled);
   [[nodiscard]] edge::environment surroundings();
-  std::unique_ptr<admin::operation> backup(backup_target target);
+  std::unique_ptr<admin::operation> backup(backup_target target, storage::backup_file_sink sink = {});
   std::vector<std::unique_ptr<admin::operation>> operations();
   /// Error `config_value`, and then nothing has changed.
   result<void> take_up(const node_config& read_again);

@@ -142,7 +142,9 @@ edge::environment running_node::parts::surroundings() {
   around.operations = [this] { return operations(); };
   around.usage_report = [this] { return disk_usage->recent_report(); };
   around.warnings = [this] { return warnings(); };
-  around.staging_backup = [this] { return backup(backup_target::anywhere); };
+  around.staging_backup = [this](storage::backup_file_sink sink) {
+    return backup(backup_target::anywhere, std::move(sink));
+  };
   around.log_source = [this] {
     return log_source_of(store, cipher, config.node.data_dir, replicated_log_of(*node), time, [this] {
       return backup_region{config.of<region_settings>().name, region && region->is_primary()};
@@ -173,9 +175,10 @@ std::vector<std::string> running_node::parts::warnings() const {
   return codes;
 }
 
-std::unique_ptr<admin::operation> running_node::parts::backup(backup_target target) {
+std::unique_ptr<admin::operation> running_node::parts::backup(backup_target target, storage::backup_file_sink sink) {
   std::optional<replicated_log> replicated;
   if (seat.links || is_follower()) replicated = replicated_log_of(*node);
+  if (replicated) replicated->gather = {.cipher = cipher, .export_file = std::move(sink)};
   return make_backup_operation(store, config.node.data_dir, std::move(replicated), time, target,
                                {config.of<region_settings>().name, region && region->is_primary()});
 }

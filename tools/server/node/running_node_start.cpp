@@ -155,7 +155,8 @@ result<void> running_node::parts::find_seat(folder_history history, const std::f
                                const std::lock_guard lock(waits_mutex);
                                waits_for = what;
                              }}));
-  return {};
+  return storage::complete_restored_part(*store.log, config.cluster.shards,
+                                         storage::term_number{seat.options.founded.history_term});
 }
 
 result<folder_history> running_node::parts::adopt_folder(const storage::store_options& on_disk) {
@@ -172,7 +173,8 @@ result<folder_history> running_node::parts::adopt_folder(const storage::store_op
   // Other nodes must not reuse the names that have data either.
   auto stored = contracts();
   std::ranges::copy(reserved.contracts(), std::back_inserter(stored));
-  return folder_history{has_log, schema::encoded_meanings(stored), &cluster_apps};
+  BV_ASSIGN(const auto part, storage::read_restored_part(*store.log));
+  return folder_history{has_log, schema::encoded_meanings(stored), &cluster_apps, part};
 }
 
 result<void> running_node::parts::serve() {

@@ -143,6 +143,7 @@ result<cluster_seat> take_seat(caf::actor_system& actors, const node_config& con
   if (!identity.cluster) {
     auto self = hello_of(config, identity);
     self.has_log = history.has_log;
+    self.part = history.part;
     BV_ASSIGN(auto links, cluster::links::open(actors, options, notes));
     BV_ASSIGN(auto found, find_cluster(std::move(links), config, self, log, notes, meanwhile));
     identity.cluster = std::move(found);

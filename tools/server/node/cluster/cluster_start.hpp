@@ -22,6 +22,7 @@ struct folder_history {
   bool has_log = false;  ///< its logs are not empty; if it belongs to no cluster yet, it founds one with that history
   bytes meanings;        ///< what is stored means to this node: encoded schema::told::meanings
   app_agreement* apps = nullptr;  ///< null: the applications are not compared
+  storage::restored_part part = {};
 };
 
 /// A node may wait for its cluster for as long as operators like.

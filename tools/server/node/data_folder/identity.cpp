@@ -54,6 +54,7 @@ node_identity parse(const json::value& from) {
                            .replicas = cluster->at("replicas").to_number<std::uint16_t>(),
                            .founders = nodes_in(cluster->at("founders"))};
   if (const auto* const history = cluster->as_object().if_contains("history")) charter.history = id_in(*history);
+  if (const auto* const term = cluster->as_object().if_contains("history_term")) charter.history_term = id_in(*term);
   const auto* const members = cluster->as_object().if_contains("members");
   found.cluster = {std::move(charter), members ? nodes_in(*members) : std::vector<runtime::founder>{}};
   return found;
@@ -90,6 +91,7 @@ result<void> write_identity(const std::string& data_dir, const node_identity& id
                        {"founders", text_of(founded.founders)},
                        {"members", text_of(members)}};
     if (founded.history > 0) text["cluster"].as_object()["history"] = text_of(founded.history);
+    if (founded.history_term > 0) text["cluster"].as_object()["history_term"] = text_of(founded.history_term);
   }
   return cluster::write_whole_file(path_of(data_dir), json::serialize(text) + "\n", 0644, cluster::existing::replace);
 }

@@ -12,6 +12,7 @@
 #include "runtime/log/deployments.hpp"
 #include "runtime/log/event_log.hpp"
 #include "runtime/mirror/mirror.hpp"
+#include "runtime/mirror/replica_calls.hpp"
 #include "runtime/node/node.hpp"
 #include "storage/archive/capture.hpp"
 #include "storage/backup/back_up.hpp"
@@ -74,6 +75,18 @@ result<T> wait_unless_stopped(const std::stop_token& stop, const Start& start) {
   return answer.get();
 }
 
+std::vector<storage::shard_id> shards_not_held(const replicated_log& replicated) {
+  std::vector<storage::shard_id> shards;
+  for (storage::shard_id shard; replicated.source && shard.value < replicated.shards; shard = shard.next())
+    if (!replicated.source->holds(shard)) shards.push_back(shard);
+  return shards;
+}
+
+std::unique_ptr<storage::shard_reader> reader_of(const storage::store& store, const replicated_log& replicated) {
+  if (!replicated.calls) return std::make_unique<storage::journal_reader>(*store.log);
+  return runtime::replica_calls::make_reader(*replicated.calls, *store.log, *replicated.source);
+}
+
 result<void> end_at_mirrored_cut(runtime::mirror_cut applied, storage::backup_options& backup) {
   if (!applied.cut.causal)
     return failure(error_kind::unavailable, "region_catching_up",
@@ -90,24 +103,35 @@ result<void> end_at_closed_time(const replicated_log& replicated, storage::journ
                                 storage::backup_options& backup, const std::stop_token& stop) {
   BV_TRY(wait_unless_stopped<void>(stop, [&](auto done) { replicated.level(level_in, std::move(done)); }));
   // Cursors first: the effects that they stand for are acknowledged, so the cut includes them.
+  const auto names = replicated.subscriptions();
+  const auto elsewhere = shards_not_held(replicated);
   std::vector<storage::stored_cursor> cursors;
-  for (const auto& name : replicated.subscriptions())
-    for (std::uint16_t i = 0; i < replicated.shards; ++i) {
-      BV_ASSIGN(const auto offset, log.read_cursor(name, storage::shard_id{i}));
-      cursors.push_back({name, storage::shard_id{i}, offset});
+  if (!elsewhere.empty()) {
+    const auto read = [&](auto done) {
+      runtime::replica_calls::read_cursors(*replicated.calls, names, elsewhere, done);
+    };
+    BV_ASSIGN(cursors, wait_unless_stopped<std::vector<storage::stored_cursor>>(stop, read));
+  }
+  for (const auto& name : names)
+    for (storage::shard_id shard; shard.value < replicated.shards; shard = shard.next()) {
+      if (std::ranges::binary_search(elsewhere, shard)) continue;
+      BV_ASSIGN(const auto offset, log.read_cursor(name, shard));
+      cursors.push_back({name, shard, offset});
     }
   BV_ASSIGN(const auto cut, wait_unless_stopped<runtime::log_cut>(stop, replicated.close_time));
   backup.through = cut.last;
+  backup.cut.reset();
   if (cut.causal) backup.cut = {cut.time, cut.last, std::move(cursors)};
   return {};
 }
 
 /// A batch is committed once a majority has it, which need not include this node's disk.
-result<void> wait_until_durable(const storage::journal& log, const std::vector<storage::log_index>& last,
-                                const std::stop_token& stop) {
+result<void> wait_until_durable(const storage::journal& log, const replicated_log* replicated,
+                                const std::vector<storage::log_index>& last, const std::stop_token& stop) {
+  const auto* const source = replicated ? replicated->source : nullptr;
   const auto deadline = std::chrono::steady_clock::now() + level_in;
   for (storage::shard_id shard; shard.value < last.size(); shard = shard.next())
-    while (log.bounds(shard).last < last[shard.value]) {
+    while (log.bounds(shard).last < last[shard.value] && (!source || source->holds(shard))) {
       if (stop.stop_requested()) return backup_cancelled();
       if (std::chrono::steady_clock::now() > deadline)
         return failure(error_kind::unavailable, "not_level",
@@ -128,20 +152,33 @@ std::vector<storage::small_file> files_beside_log(const std::string& data_dir, c
   return files;
 }
 
-std::uint64_t epoch_of_log(storage::journal& log) {
-  return storage::epoch_of(storage::stored_term(log, storage::shard_id{0}));
+std::uint64_t epoch_of_log(storage::journal& log, const replicated_log* replicated) {
+  const auto stored = storage::epoch_of(storage::stored_term(log, storage::shard_id{0}));
+  return replicated && replicated->source && !replicated->source->holds({}) ? replicated->epoch() : stored;
+}
+
+result<std::vector<storage::stored_cursor>> all_portable_cursors(const storage::store& store,
+                                                                 const replicated_log& replicated) {
+  const auto elsewhere = shards_not_held(replicated);
+  BV_ASSIGN(auto cursors, storage::portable_cursors(store));
+  std::erase_if(cursors, [&](const auto& cursor) { return std::ranges::binary_search(elsewhere, cursor.shard); });
+  for (const auto shard : elsewhere) {
+    BV_ASSIGN(const auto more, storage::read_portable_cursors(*reader_of(store, replicated), shard, false));
+    cursors.insert(cursors.end(), more.begin(), more.end());
+  }
+  return cursors;
 }
 
 result<storage::archive_cut> take_archive_cut(const storage::store& store, const replicated_log& replicated,
                                               timestamp now, const std::stop_token& stop) {
-  BV_ASSIGN(auto stored, storage::portable_cursors(store));
+  BV_ASSIGN(auto stored, all_portable_cursors(store, replicated));
   storage::backup_options end;
   BV_TRY(replicated.mirrored_cut ? end_at_mirrored_cut(replicated.mirrored_cut(), end)
                                  : end_at_closed_time(replicated, *store.log, end, stop));
   if (!end.cut)
     return failure(error_kind::unavailable, "not_level",
                    "an incremental backup needs a consistent cut; finish the upgrade of the other nodes");
-  BV_TRY(wait_until_durable(*store.log, end.through, stop));
+  BV_TRY(wait_until_durable(*store.log, &replicated, end.through, stop));
   // The cut's cursors include moves that are not durable yet.
   auto cursors = std::move(end.cut->cursors);
   std::set<std::pair<std::string, storage::shard_id>> known;
@@ -149,7 +186,8 @@ result<storage::archive_cut> take_archive_cut(const storage::store& store, const
   for (auto& cursor : stored)
     if (!known.contains({cursor.subscription, cursor.shard})) cursors.push_back(std::move(cursor));
   const auto time = replicated.mirrored_cut ? std::min(now, end.cut->time) : now;
-  return storage::archive_cut{time, std::move(end.through), std::move(cursors), {}, epoch_of_log(*store.log)};
+  return storage::archive_cut{
+      time, std::move(end.through), std::move(cursors), {}, epoch_of_log(*store.log, &replicated)};
 }
 
 class backup_operation final : public admin::operation {
@@ -170,26 +208,30 @@ class backup_operation final : public admin::operation {
     BV_ASSIGN(const auto read, read_arguments(arguments));
     if (target_ == backup_target::outside_data_dir) BV_TRY(storage::check_outside_data_dir(read.to, data_dir_));
     storage::backup_options how;
-    how.created_at = time_.now();
     how.program = BV_VERSION;
     // Such a member cannot catch up. An upload is left to the other nodes.
     const bool is_stuck = replicated_ && target_ == backup_target::outside_data_dir && replicated_->is_disk_full();
-    if (replicated_ && replicated_->mirrored_cut)
-      BV_TRY(end_at_mirrored_cut(replicated_->mirrored_cut(), how));
-    else if (replicated_)
-      BV_TRY(read.as_is || is_stuck ? end_at_committed(how)
-                                    : end_at_closed_time(*replicated_, *store_.log, how, now.stop));
-    if (is_stuck) end_at_durable(how);
-    BV_TRY(wait_until_durable(*store_.log, how.through, now.stop));
+    const auto* const replicated = replicated_ ? &*replicated_ : nullptr;
+    const bool gathers = replicated && !shards_not_held(*replicated).empty();
+    const auto choose_end = [&](storage::backup_options& backup) -> result<void> {
+      backup.created_at = time_.now();
+      if (!replicated) return {};
+      if (replicated->mirrored_cut) return end_at_mirrored_cut(replicated->mirrored_cut(), backup);
+      if (!read.as_is && !is_stuck) return end_at_closed_time(*replicated, *store_.log, backup, now.stop);
+      return gathers ? end_at_known(backup, now.stop) : end_at_committed(backup);
+    };
+    BV_TRY(choose_end(how));
+    if (is_stuck && !gathers) end_at_durable(how);
+    if (!gathers) BV_TRY(wait_until_durable(*store_.log, replicated, how.through, now.stop));
     how.beside = files_beside_log(data_dir_, region_);
     how.region = region_.name;
-    how.epoch = epoch_of_log(*store_.log);
+    how.epoch = epoch_of_log(*store_.log, replicated);
     how.task.bytes_per_s_max = read.bytes_per_s_max;
     how.task.stop = now.stop;
     how.task.on_progress = [&](const storage::backup_progress& seen) {
       now.progress({{"doing", seen.doing}, {"done_bytes", seen.done_bytes}, {"total_bytes", seen.total_bytes}});
     };
-    BV_ASSIGN(const auto made, storage::back_up(store_, read.to, how));
+    BV_ASSIGN(const auto made, gathers ? gather(read.to, how, choose_end) : storage::back_up(store_, read.to, how));
     if (target_ == backup_target::outside_data_dir) doctor::record_backup(data_dir_, made.created_at);
     auto said = summary_of(made);
     said["folder"] = read.to;
@@ -198,6 +240,23 @@ class backup_operation final : public admin::operation {
   }
 
  private:
+  result<storage::backup_manifest> gather(const std::string& folder, const storage::backup_options& backup,
+                                          std::function<result<void>(storage::backup_options&)> advance) const {
+    auto options = replicated_->gather;
+    options.advance = std::move(advance);
+    return storage::gather_backup(*reader_of(store_, *replicated_), folder, backup, options);
+  }
+
+  /// As end_at_committed(), for a node that lacks shards.
+  result<void> end_at_known(storage::backup_options& backup, const std::stop_token& stop) const {
+    auto& source = *replicated_->source;
+    BV_ASSIGN(auto cut, wait_unless_stopped<runtime::log_cut>(stop, [&](auto done) { source.closed_cut(done); }));
+    backup.cut.reset();
+    if (cut.causal && cut.time != timestamp{}) backup.cut = {cut.time, std::move(cut.last)};
+    backup.through = source.committed();
+    return {};
+  }
+
   result<void> end_at_committed(storage::backup_options& backup) const {
     if (auto cut = replicated_->closed_cut(); cut.causal && cut.time != timestamp{})
       backup.cut = {cut.time, std::move(cut.last)};
@@ -245,7 +304,10 @@ replicated_log replicated_log_of(runtime::node& node) {
               [&node] {
                 const auto health = node.health();
                 return !health && health.error().code == "disk_full";
-              }};
+              },
+          .source = &node.source(),
+          .calls = node.calls(),
+          .epoch = [&node] { return node.events().epoch(); }};
 }
 
 std::unique_ptr<admin::operation> make_backup_operation(const storage::store& store, std::string data_dir,
@@ -259,13 +321,14 @@ std::unique_ptr<admin::operation> make_backup_operation(const storage::store& st
 storage::log_source log_source_of(const storage::store& store, std::shared_ptr<const storage::file_cipher> cipher,
                                   const std::string& data_dir, replicated_log replicated, const runtime::clock& time,
                                   std::function<backup_region()> region) {
+  auto reader = reader_of(store, replicated);
   auto take_cut = [&store, &time, data_dir, replicated = std::move(replicated),
                    region = std::move(region)](const std::stop_token& stop) {
     auto cut = take_archive_cut(store, replicated, time.now(), stop);
     if (cut) cut->beside = files_beside_log(data_dir, region());
     return cut;
   };
-  return {store.log.get(), std::move(cipher), std::move(take_cut),
+  return {std::move(reader), std::move(cipher), std::move(take_cut),
           [data_dir](timestamp until) { doctor::record_backup(data_dir, until); }};
 }
 

@@ -13,11 +13,14 @@
 #include "runtime/log/log_cut.hpp"
 #include "runtime/mirror/mirror_cut.hpp"
 #include "storage/backup/manifest.hpp"
+#include "storage/parts/gather_backup.hpp"
 #include "storage/store.hpp"
 
 namespace bv::runtime {
+class log_source;
 class node;
-}
+class shard_calls;
+}  // namespace bv::runtime
 
 namespace bv::storage {
 struct log_source;
@@ -37,6 +40,11 @@ struct replicated_log {
   /// Set only on a follower region's node: the applied cut, at which a backup ends.
   std::function<runtime::mirror_cut()> mirrored_cut = {};
   std::function<bool()> is_disk_full = [] { return false; };
+  /// Set in a cluster, where the node may lack shards.
+  runtime::log_source* source = nullptr;
+  runtime::shard_calls* calls = nullptr;
+  std::function<std::uint64_t()> epoch = [] { return std::uint64_t{0}; };  ///< of the event log
+  storage::gather_options gather = {};                                     ///< for a backup that needs other nodes
 };
 
 /// The node must outlive the result.
@@ -62,6 +70,7 @@ struct backup_region {
 /// In a cluster the backup is a consistent cut with everything that any node had acknowledged when it was requested.
 /// With `as_is`, for a node without a quorum, it has everything that this node knows to be committed, and records the
 /// latest cut that the node knows. A full disk implies `as_is`, except for an upload; the result then has "as_is".
+/// A node that lacks shards reads them from their replicas, and fails with `shard_unavailable` if it reaches none.
 /// In a follower region it is always the node's applied cut. Errors: `bad_arguments`,
 /// `backup_inside_data_dir` (invalid), `not_level` (unavailable), and those of storage::back_up().
 std::unique_ptr<admin::operation> make_backup_operation(const storage::store& store, std::string data_dir,

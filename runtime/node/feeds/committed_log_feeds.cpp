@@ -9,6 +9,7 @@
 #include "runtime/partial/feed_tail.hpp"
 #include "runtime/partial/remote_reads.hpp"
 #include "runtime/shard_of.hpp"
+#include "storage/backup/cursors.hpp"
 #include "storage/directory/held_shards.hpp"
 
 namespace bv::runtime {
@@ -78,6 +79,7 @@ bool committed_log::try_hold(storage::shard_id shard, storage::log_index applied
   holdings_.advance(shard, applied);
   stamps_.commit(shard, applied, state.stored_stamp);
   state.fed->tail.clear();
+  storage::note_shard_held(*store_.log, shard, stamps_.clock().latest());
   store_.log->write_cursor(storage::feed_cursor, shard, {});
   followers_->notify(shard, event_kinds::all());
   return true;

@@ -17,6 +17,8 @@ runtime_sources = files(
   'entities/decided_events.cpp', 'entities/deletion.cpp', 'entities/remote_type.cpp', 'entities/upcast.cpp',
   'integrity/log_check.cpp', 'integrity/log_integrity.cpp', 'integrity/replica_verifier.cpp',
   'node/node_integrity.cpp', 'replicas/shard_replica_quarantine.cpp',
+  'inspection/stored_reads.cpp', 'partial/deferred_reads.cpp', 'stored_data/replica_reports.cpp',
+  'node/expiry/retention_runner_remote.cpp',
   'inspection/inspector.cpp', 'inspection/past.cpp', 'inspection/trace_search.cpp',
   'log/event_kinds.cpp', 'log/event_log.cpp', 'log/event_window.cpp', 'log/log_thread.cpp',
   'log/recent_batches.cpp', 'log/retention.cpp', 'node/retention_pass.cpp',

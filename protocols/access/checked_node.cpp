@@ -16,6 +16,8 @@
 #include "protocols/http_client/guard.hpp"
 #include "protocols/local/isolation.hpp"
 #include "runtime/cluster/features.hpp"
+#include "runtime/partial/deferred_reads.hpp"
+#include "runtime/shard_of.hpp"
 #include "runtime/upgrading.hpp"
 
 namespace bv::access {
@@ -33,8 +35,10 @@ constexpr std::chrono::seconds sso_response_timeout{5};
 constexpr std::size_t sso_response_size_bytes_max = 1 << 20;
 constexpr duration between_gossip = 100ms, between_looks_at_keys = 1h, after_failed_look = 1s;
 
-/// The fingerprint of the key file that the data belongs to; empty if there has been none.
+/// The fingerprint of the key file that the data belongs to; empty if there has been none. A node that does not hold
+/// the issuer's shard is not connected yet, and finds a wrong key file in look_after_keys().
 result<std::string> key_file_of(runtime::event_log& log) {
+  if (!log.holds(runtime::shard_of(issuer_entity(), log.shard_count()))) return "";
   BV_ASSIGN(const auto events, log.history(issuer_entity(), 0, issuer_events_at_once));
   for (const auto& one : events) {
     identity::issuer::event happened;
@@ -174,7 +178,7 @@ checked_node::checked_node(const edge::environment& around, const edge::node_beh
       keys_(std::make_shared<keyring>(std::move(file))),
       limits_(std::make_shared<edge::throttle>(around.config.of<edge::rate_limits>(), edge::machine_time,
                                                others_ != nullptr)),
-      revoked_(log_),
+      revoked_(log_, node.replicas),
       careful_(std::make_shared<careful_gateway>(node)),
       watched_(revoked_.in_front_of(*careful_)),
       opened_(edge::sealing(*watched_, edge::contract_book(node.aggregates), keys_, edge::opened_for::the_node)),
@@ -295,7 +299,9 @@ void checked_node::look_after_keys() {
   issuer_changed_ = ready ? revoked_.watch(issuer_entity()) : nullptr;
   const auto done = ready.and_then([this] { return follow_issuer(); });
   if (!done && done.error().code == "wrong_key_file") careful_->wrong_key_file = true;
-  if (ready && !done && done.error().code != "cluster_upgrading")
+  const bool is_repeated =
+      std::exchange(issuer_was_unavailable_, runtime::is_deferred(done)) && runtime::is_deferred(done);
+  if (ready && !done && done.error().code != "cluster_upgrading" && !is_repeated)
     warn_("cannot synchronize the keys with the log", {{"why", describe(done.error())}});
   keys_due_at_ = edge::machine_time() + (done ? between_looks_at_keys : ready ? after_failed_look : duration{});
   looking_after_keys_ = false;

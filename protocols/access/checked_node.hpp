@@ -81,6 +81,7 @@ class checked_node {
   std::atomic<bool> looking_after_keys_{false};
   edge::revocation issuer_changed_;
   std::uint64_t issuer_version_ = 0;
+  bool issuer_was_unavailable_ = false;
   timestamp keys_due_at_, gossip_due_at_;
 
   sso_providers sso_;

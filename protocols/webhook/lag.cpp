@@ -4,6 +4,7 @@
 #include "protocols/connector/outbound/lag.hpp"
 #include "protocols/webhook/courier/courier.hpp"
 #include "protocols/webhook/domain/contracts/endpoints.hpp"
+#include "runtime/partial/deferred_reads.hpp"
 
 namespace bv::webhook {
 namespace {
@@ -15,6 +16,7 @@ result<runtime::log_cursor> before_undelivered(const webhooks::endpoints::webhoo
   for (const auto& retry : row.live.retries) {
     BV_ASSIGN(const auto entity, entity_key::parse(tenant_prefix + retry.entity));
     const auto events = log.history(entity, retry.version - 1, 1);  // retention may have dropped it
+    if (runtime::is_deferred(events)) return failure(events.error());
     if (events && !events->empty())
       connectors::connector::move_before(cursor, {events->front().shard, events->front().offset});
   }

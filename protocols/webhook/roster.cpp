@@ -5,6 +5,7 @@
 #include "protocols/identity/contracts/person.hpp"
 #include "protocols/webhook/domain/contracts/endpoints.hpp"
 #include "runtime/log/interest_in.hpp"
+#include "runtime/partial/deferred_reads.hpp"
 
 namespace bv::webhook {
 
@@ -33,17 +34,18 @@ std::vector<entity_key> roster::touched(timestamp now) {
   constexpr duration after_failure = std::chrono::seconds{1};
   if (!at_ && now >= wakes_at_.value_or(now)) ask_for_all();
   if (at_) {
-    const auto more = runtime::read_on(log_, *at_, read_size_bytes_max, followed_, [&](runtime::event_page& page) {
-      for (auto& one : page.events) {
-        if (one.entity.type() == followed_.front().type)
-          found_.push_back(std::move(one.entity));
-        else
-          rights_changed_ = true;
-      }
-      return result<void>();
-    });
-    has_failed_ |= !more;
-    wakes_at_ = more.value_or(false) ? std::optional(now) : std::nullopt;
+    const auto read =
+        runtime::read_available(log_, *at_, read_size_bytes_max, followed_, [&](runtime::event_page& page) {
+          for (auto& one : page.events) {
+            if (one.entity.type() == followed_.front().type)
+              found_.push_back(std::move(one.entity));
+            else
+              rights_changed_ = true;
+          }
+          return result<void>();
+        });
+    has_failed_ |= !read;
+    wakes_at_ = read ? read->next_at(now) : std::nullopt;
   }
   if (std::exchange(has_failed_, false)) {
     at_.reset();

@@ -11,12 +11,11 @@
 #include "runtime/entities/deletion.hpp"
 #include "runtime/entities/entity.hpp"
 #include "runtime/entities/remote_type.hpp"
-#include "runtime/inspection/past.hpp"
+#include "runtime/inspection/stored_reads.hpp"
 #include "runtime/random.hpp"
 #include "runtime/refusal.hpp"
 #include "runtime/shard_of.hpp"
 #include "runtime/user_code.hpp"
-#include "storage/expiry.hpp"
 
 namespace bv::runtime {
 namespace {
@@ -56,21 +55,29 @@ result<bytes> evolve_by(const aggregate_type& type, const entity_key& who, std::
   return type.encode(state);
 }
 
-result<recovered_entity> present(const inspector::environment& around, const aggregate_type& type,
-                                 const entity_key& who) {
-  BV_ASSIGN(auto found,
-            recover_entity(around.store, shard_of(who, around.log.shard_count()), who, type, around.bounds));
-  BV_TRY(catch_up(type, who, found.version, *found.state));
-  return found;
+result<std::unique_ptr<entity_state>> first_state_of(const aggregate_type& type, const entity_past& past) {
+  if (past.state) return type.decode(*past.state);
+  return type.create();
 }
 
-/// False for an entity that cannot be loaded, so that an operator can still find and inspect it.
-bool is_deleted_entity(const inspector::environment& around, const entity_key& who) {
-  const auto type = around.types.find(who.type());
-  if (type == around.types.end() || !type->second->contract().deletable()) return false;
-  const auto found =
-      recover_entity(around.store, shard_of(who, around.log.shard_count()), who, *type->second, around.bounds);
-  return found && found->deleted;
+/// Of the remembered commands, an entity of another node has only that with `command_id`.
+result<recovered_entity> present(const inspector::environment& around, const stored_reads& stored,
+                                 const aggregate_type& type, const entity_key& who, const std::string& command_id) {
+  const auto shard = shard_of(who, around.log.shard_count());
+  if (around.log.holds(shard)) {
+    auto found = recover_entity(around.store, shard, who, type, around.bounds);
+    if (!around.log.holds(shard)) return failure(shard_unavailable(shard));
+    if (found) BV_TRY(catch_up(type, who, found->version, *found->state));
+    return found;
+  }
+  BV_ASSIGN(auto copy, stored.entity(shard, {who, command_id}));
+  recovered_entity found;
+  BV_ASSIGN(found.state, first_state_of(type, copy.past));
+  found.version = copy.past.version;
+  found.deleted = copy.deleted;
+  if (copy.command) found.remembered.remember(*std::move(copy.command), 1, around.bounds.remember_for);
+  if (!copy.past.events.empty()) BV_TRY(evolve_by(type, who, copy.past.events, found.version, *found.state));
+  return found;
 }
 
 /// As aggregate_type::handle(), wherever the rules are.
@@ -116,68 +123,62 @@ std::string just_before(std::string_view prefix) {
 
 }  // namespace
 
-result<const aggregate_type*> inspector::type_of(const entity_key& who) const {
-  if (const auto found = around_.types.find(who.type()); found != around_.types.end()) return found->second.get();
-  return failure(error_kind::not_found, "unknown_type",
-                 "there is no aggregate type '" + std::string(who.type()) + "' on this node", "type");
-}
+void inspector::connect(shard_calls* calls) { stored_ = std::make_shared<const stored_reads>(around_, calls); }
 
 result<entity_page> inspector::list(std::string_view tenant, std::string_view type, std::string_view prefix,
                                     std::string_view after, std::size_t count_max) const {
-  const auto start = std::max(just_before(prefix), std::string(after));
+  const std::tuple request{std::string(tenant), std::string(type), std::max(just_before(prefix), std::string(after)),
+                           count_max + 1};
+  const auto shard_count = around_.log.shard_count();
+  std::vector<std::pair<storage::shard_id, std::remove_const_t<decltype(request)>>> listings;
+  listings.reserve(shard_count);
+  for (storage::shard_id shard{0}; shard.value < shard_count; shard = shard.next())
+    listings.emplace_back(shard, request);
+  BV_ASSIGN(auto listed, stored_->keys.gather(listings));
   std::vector<entity_key> keys;
-  for (std::uint16_t shard = 0; shard < around_.log.shard_count(); ++shard) {
-    BV_ASSIGN(auto some, around_.store.derived->list(storage::shard_id{shard}, tenant, type, start, count_max + 1));
+  for (auto& some : listed)
     for (auto& key : some)
       if (key.id().starts_with(prefix)) keys.push_back(std::move(key));
-  }
   std::ranges::sort(keys);
   entity_page page;
   if (keys.size() > count_max) {
     keys.resize(count_max);
     page.next_after = keys.back().id();
   }
-  for (auto& key : keys) {
-    BV_ASSIGN(const auto version, version_of(key));
-    // The index also has those of which nothing but a refusal is remembered.
-    if (version > 0) page.entities.push_back({std::move(key), version});
-  }
+  std::map<storage::shard_id, std::vector<entity_key>> by_shard;
+  for (auto& key : keys) by_shard[shard_of(key, shard_count)].push_back(std::move(key));
+  const std::vector<std::pair<storage::shard_id, std::vector<entity_key>>> lookups(by_shard.begin(), by_shard.end());
+  BV_ASSIGN(const auto versions, stored_->versions.gather(lookups));
+  for (std::size_t i = 0; i < lookups.size(); ++i)
+    for (std::size_t n = 0; n < lookups[i].second.size(); ++n)
+      // The index also has those of which nothing but a refusal is remembered.
+      if (const auto version = versions[i].at(n); version > 0) page.entities.push_back({lookups[i].second[n], version});
+  std::ranges::sort(page.entities, {}, &listed_entity::key);
   return page;
 }
 
 result<std::uint64_t> inspector::version_of(const entity_key& who) const {
-  const auto shard = shard_of(who, around_.log.shard_count());
-  BV_ASSIGN(const auto row, storage::find_unexpired(*around_.store.derived, shard, who));
-  return row && !is_deleted_entity(around_, who) ? row->version : 0;
+  BV_ASSIGN(const auto versions, stored_->versions(shard_of(who, around_.log.shard_count()), std::vector{who}));
+  return versions.at(0);
 }
 
 result<entity_view> inspector::state_of(const entity_key& who) const {
-  BV_ASSIGN(const auto* const type, type_of(who));
-  BV_ASSIGN(const auto found, present(around_, *type, who));
+  BV_ASSIGN(const auto* const type, inspected_type(around_, who));
+  BV_ASSIGN(const auto found, present(around_, *stored_, *type, who, {}));
   return view_of_state(*type, found.version, type->encode(*found.state), found.deleted);
 }
 
 result<state_change> inspector::state_at(const entity_key& who, std::uint64_t version) const {
-  BV_ASSIGN(const auto* const type, type_of(who));
-  if (is_deleted_entity(around_, who)) return failure(entity_deleted(who));
-  const auto shard = shard_of(who, around_.log.shard_count());
-  auto past = read_past(around_.store, shard, who, stored_revision(*type),
-                        version - std::min<std::uint64_t>(version, 1), version);
-  if (!past && past.error().code == "offset_dropped")
-    past = read_past(around_.store, shard, who, stored_revision(*type), version, version);
-  if (!past) return failure(past.error());
-
-  auto state = type->create();
-  if (past->state) {
-    BV_ASSIGN(state, type->decode(*past->state));
-  }
+  BV_ASSIGN(const auto* const type, inspected_type(around_, who));
+  BV_ASSIGN(auto past, stored_->past(shard_of(who, around_.log.shard_count()), {who, version}));
+  BV_ASSIGN(const auto state, first_state_of(*type, past));
   state_change made;
-  std::span<const bytes> events = past->events;
+  std::span<const bytes> events = past.events;
   if (!events.empty()) {
-    BV_ASSIGN(made.before, evolve_by(*type, who, events.first(events.size() - 1), past->version, *state));
+    BV_ASSIGN(made.before, evolve_by(*type, who, events.first(events.size() - 1), past.version, *state));
     events = events.last(1);
   }
-  BV_ASSIGN(made.after, evolve_by(*type, who, events, past->version, *state));
+  BV_ASSIGN(made.after, evolve_by(*type, who, events, past.version, *state));
   return made;
 }
 
@@ -186,8 +187,8 @@ result<trial> inspector::try_out(const command_request& request) const {
   if (request.command.size() > around_.bounds.command_size_bytes_max)
     return failure(error_kind::too_large, "command_too_large",
                    "a command has at most " + std::to_string(around_.bounds.command_size_bytes_max) + " bytes");
-  BV_ASSIGN(const auto* const type, type_of(who));
-  BV_ASSIGN(auto found, present(around_, *type, who));
+  BV_ASSIGN(const auto* const type, inspected_type(around_, who));
+  BV_ASSIGN(auto found, present(around_, *stored_, *type, who, request.command_id));
   trial made{.before = view_of_state(*type, found.version, type->encode(*found.state), found.deleted),
              .events = {},
              .after = {}};
@@ -220,8 +221,32 @@ result<trial> inspector::try_out(const command_request& request) const {
   return made;
 }
 
+/// Each shard on another node gets its share of the bytes. The result covers the time that all searches have covered.
 result<trace_found> inspector::find_trace(const trace_question& asked) const {
-  return search_trace(*around_.store.log, around_.log, asked);
+  const auto& log = around_.log;
+  const auto share_bytes = asked.read_bytes_max / log.shard_count();
+  auto local = asked;
+  std::vector<std::pair<storage::shard_id, std::tuple<std::string, timestamp, std::size_t, std::size_t>>> remote;
+  for (storage::shard_id shard{0}; shard.value < log.shard_count(); shard = shard.next()) {
+    if (log.holds(shard))
+      local.shards.push_back(shard);
+    else
+      remote.emplace_back(shard, std::tuple(asked.id, asked.near, asked.events_max, share_bytes));
+  }
+  local.read_bytes_max -= remote.size() * share_bytes;
+  auto found = local.shards.empty() ? result<trace_found>() : search_trace(*around_.store.log, around_.log, local);
+  for (const auto shard : local.shards)
+    if (!log.holds(shard)) return failure(shard_unavailable(shard));
+  if (!found || remote.empty()) return found;
+  BV_ASSIGN(auto parts, stored_->trace.gather(remote));
+  for (auto& part : parts) {
+    for (auto& event : part.events)
+      if (asked.shown(event)) found->events.push_back(std::move(event));
+    found->from = std::max(found->from, part.from);
+    if (part.until) found->until = std::min(found->until.value_or(*part.until), *part.until);
+  }
+  std::ranges::sort(found->events, {}, [](const logged_event& one) { return std::tie(one.at, one.shard, one.offset); });
+  return found;
 }
 
 }  // namespace bv::runtime

@@ -17,6 +17,9 @@
 
 namespace bv::runtime {
 
+class shard_calls;
+struct stored_reads;
+
 struct listed_entity {
   entity_key key;
   std::uint64_t version = 0;
@@ -42,10 +45,11 @@ struct trial {
 };
 
 /// Looks into what a node has committed, for people who want to understand it. It reads the store and runs the pure
-/// rules on copies: no shard hears of it, no entity is woken, and nothing is written. Each member of a cluster has all
-/// logs, so each can answer; gateway::when_current() comes first where nothing may be missed.
+/// rules on copies: no shard hears of it, no entity is woken, and nothing is written. Shards that the node does not hold are
+/// read on a replica. gateway::when_current() comes first where nothing may be missed.
 ///
-/// Threads: any. Each call blocks, on the disk or on a remote handler. Errors of all: `unknown_type`, and the store's.
+/// Threads: any. Each call blocks, on the disk, a replica or a remote handler. Errors of all: `unknown_type`,
+/// `shard_unavailable`, and the store's.
 class inspector {
  public:
   /// All of it must outlive the inspector.
@@ -58,6 +62,8 @@ class inspector {
     const limits& bounds;
   };
   explicit inspector(const environment& around) : around_(around) {}
+  /// Before the first call. `calls` is null if the node is alone.
+  void connect(shard_calls* calls);
 
   /// Those of a type whose ids begin with `prefix` and come after `after`. It costs `count_max` rows of each shard's
   /// index, however many entities there are.
@@ -77,9 +83,8 @@ class inspector {
   [[nodiscard]] result<trace_found> find_trace(const trace_question& asked) const;
 
  private:
-  [[nodiscard]] result<const aggregate_type*> type_of(const entity_key& who) const;
-
   const environment around_;
+  std::shared_ptr<const stored_reads> stored_;
 };
 
 }  // namespace bv::runtime

@@ -43,7 +43,8 @@ class trace_search {
       : journal_(journal), log_(log), asked_(asked) {}
 
   result<trace_found> run() && {
-    for (std::uint16_t i = 0; i < log_.shard_count(); ++i) BV_TRY(open_fronts(storage::shard_id{i}));
+    for (storage::shard_id shard{0}; shard.value < log_.shard_count(); shard = shard.next())
+      if (asked_.shards.empty() || std::ranges::count(asked_.shards, shard) > 0) BV_TRY(open_fronts(shard));
     while (true) {
       std::erase_if(fronts_, [](const search_front& one) { return one.first >= one.end; });
       const auto nearest = std::ranges::min_element(fronts_, {}, [this](const search_front& one) {

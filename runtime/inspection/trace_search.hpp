@@ -16,6 +16,7 @@ struct trace_question {
   std::function<bool(const logged_event&)> shown;      ///< the others are neither given nor counted
   std::size_t events_max = 1000;                       ///< it ends with the step that has brought so many
   std::size_t read_bytes_max = std::size_t{32} << 20;  ///< of the log, over all shards
+  std::vector<storage::shard_id> shards = {};          ///< those to search; empty: all
 };
 
 struct trace_found {

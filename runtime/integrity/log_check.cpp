@@ -20,20 +20,37 @@ class log_checker {
 
   result<log_check_report> run(const std::set<std::uint16_t>& shards) && {
     for (const auto& peer : target_.peers) report_.peers.push_back(peer.name);
-    report_.shards = shards.size();
     for (const auto shard : shards) total_batches_ += target_.committed[shard].value;
-    for (const auto shard : shards) BV_TRY(check_shard(storage::shard_id{shard}));
+    for (const auto number : shards) {
+      const storage::shard_id shard{number};
+      const auto checked = target_.holds(shard) ? check_shard(shard) : result<void>();
+      if (!target_.holds(shard)) {  // it may have left during the check
+        skip(shard);
+        continue;
+      }
+      BV_TRY(checked);
+      ++report_.shards;
+    }
     return std::move(report_);
   }
 
  private:
   using kind = log_finding::kind;
 
+  void skip(storage::shard_id shard) {
+    std::erase_if(report_.findings,
+                  [shard](const log_finding& one) { return one.shard == shard && one.what != kind::unreachable; });
+    auto& skipped = report_.skipped.emplace_back(skipped_shard{shard, {}});
+    for (const auto& peer : target_.peers)
+      if (peer.holds(shard)) skipped.holders.push_back(peer.name);
+  }
+
   result<void> check_shard(storage::shard_id shard) {
     BV_ASSIGN(const auto quarantined, read_quarantine(target_.log, shard));
     if (quarantined) add({kind::quarantined, target_.node, shard});
     const auto last = target_.committed[shard.value];
     auto peers = target_.peers;
+    std::erase_if(peers, [shard](const checked_peer& peer) { return !peer.holds(shard); });
     if (last.value == 0 && !peers.empty()) add({kind::behind, target_.node, shard, last.next()});
     std::erase_if(peers, [this](const checked_peer& peer) { return unreachable_.contains(peer.name); });
     for (auto next = target_.log.bounds(shard).first; next <= last;) {
@@ -112,6 +129,14 @@ result<log_check_report> check_replicas(const checked_log& target, const log_che
     return failure(
         error_kind::invalid, "unknown_shard",
         "there is no shard " + std::to_string(*unknown) + "; the shards are 0 to " + std::to_string(shard_count - 1));
+  for (const auto number : options.shards) {
+    if (target.holds(storage::shard_id{number})) continue;
+    std::string holders;
+    for (const auto& peer : target.peers)
+      if (peer.holds(storage::shard_id{number})) holders.append(holders.empty() ? "" : ", ").append(peer.name);
+    return failure(error_kind::invalid, "unknown_shard",
+                   "this node does not hold shard " + std::to_string(number) + "; run the check on one of " + holders);
+  }
   storage::backup_task limits;
   limits.bytes_per_s_max = options.bytes_per_s_max;
   limits.stop = options.stop;

@@ -34,10 +34,17 @@ struct log_finding {
   storage::event_offset offset = {};  ///< the first of that batch on the checking node; 0 if unknown
 };
 
+/// A shard that the checking node does not hold.
+struct skipped_shard {
+  storage::shard_id shard;
+  std::vector<std::string> holders;
+};
+
 struct log_check_report {
   std::vector<std::string> peers;
   std::uint64_t shards = 0, batches = 0, size_bytes = 0;
   std::vector<log_finding> findings;
+  std::vector<skipped_shard> skipped;
 };
 
 struct checked_peer {
@@ -46,6 +53,7 @@ struct checked_peer {
   std::function<std::optional<replication::mend_answer>(storage::shard_id, storage::log_index from,
                                                         storage::log_index through)>
       fetch;
+  std::function<bool(storage::shard_id)> holds = [](storage::shard_id) { return true; };
 };
 
 /// A node's log and its replicas.
@@ -54,10 +62,12 @@ struct checked_log {
   std::string node;
   std::vector<storage::log_index> committed;  ///< by shard
   std::vector<checked_peer> peers;
+  std::function<bool(storage::shard_id)> holds = [](storage::shard_id) { return true; };
 };
 
-/// Verifies the checksum of every committed batch, and compares it with each peer's. Reports the first problem of each
-/// replica. Blocks. Errors: `unknown_shard`, `cancelled`, and the journal's other than corruption.
+/// Verifies the checksum of every committed batch of the shards that the node holds, and compares it with that of each
+/// peer that holds it too. Reports the first problem of each replica. Blocks.
+/// Errors: `unknown_shard`, `cancelled`, and the journal's other than corruption.
 result<log_check_report> check_replicas(const checked_log& target, const log_check_options& options);
 
 }  // namespace bv::runtime

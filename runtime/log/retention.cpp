@@ -29,10 +29,19 @@ result<storage::event_offset> passed_by_followers(storage::journal& log, storage
 
 result<log_follower> follower_of(const retention_hold& hold, event_log& log) {
   constexpr std::size_t searched_bytes_max = std::size_t{64} << 20;
-  BV_ASSIGN(auto cursor, resume_cursor(log, hold.after));
-  for (std::uint16_t shard = 0; shard < log.shard_count(); ++shard) {
-    auto& offset = cursor.offsets[shard];
-    BV_ASSIGN(const auto start, find_selected(log, storage::shard_id{shard}, offset, hold.events, searched_bytes_max));
+  // Not resume_cursor(), which would ask other nodes about their shards.
+  BV_ASSIGN(auto cursor, hold.after.empty() ? resume_cursor(log, {}) : parse_cursor(hold.after, log.shard_count()));
+  for (storage::shard_id shard{0}; shard.value < log.shard_count(); shard = shard.next()) {
+    auto& offset = cursor.offsets[shard.value];
+    if (!log.holds(shard)) {
+      offset = {};
+      continue;
+    }
+    if (cursor.epoch != log.epoch()) {
+      BV_ASSIGN(const auto end, log.end_of_epoch(shard, cursor.epoch));
+      offset = std::min(offset, end);
+    }
+    BV_ASSIGN(const auto start, find_selected(log, shard, offset, hold.events, searched_bytes_max));
     offset = start.after;
   }
   return log_follower{{}, hold.events.interests, std::move(cursor.offsets)};

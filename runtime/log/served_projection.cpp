@@ -76,6 +76,7 @@ void served_projection::connect(catch_up runner) {
 }
 
 void served_projection::serve(std::shared_ptr<storage::table> table) {
+  ++tables_served_;
   std::lock_guard lock(mutex_);
   table_ = std::move(table);
 }

@@ -83,6 +83,7 @@ node::node(caf::actor_system& system, storage::store& store, const clock& time, 
     replica_calls::serve(*replicas, parts_->options.cluster->self.node, *store.log, parts_->log, parts_->source);
   }
   parts_->watch_integrity();
+  parts_->inside.connect(parts_->calls.get());
   if (parts_->starts_passive())
     fence(parts_->options.passive.value_or(
         error{error_kind::unavailable, "region_read_only", "this region follows the primary and accepts no writes"}));

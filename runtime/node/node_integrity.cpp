@@ -66,14 +66,20 @@ void node::parts::report_damage(storage::shard_id shard, storage::log_index inde
 
 result<log_check_report> node::check_log(const std::string& own_name, const log_check_options& options) {
   auto& self = *parts_;
-  checked_log target{*self.store.log, own_name, {}, {}};
+  checked_log target{
+      *self.store.log, own_name, {}, {}, [&self](storage::shard_id shard) { return self.log.holds(shard); }};
   for (storage::shard_id shard{0}; shard.value < self.options.shards; shard = shard.next())
     target.committed.push_back(self.store.derived->through(shard));
   if (self.links) {
     const auto membership = self.who->now();
-    for (const auto& member : membership->state.nodes)
-      if (node_id{member.id} != self.options.cluster->self.node)
-        target.peers.push_back(peer_to_check(member, *self.links, self.fetcher, options.stop));
+    for (const auto& member : membership->state.nodes) {
+      if (node_id{member.id} == self.options.cluster->self.node) continue;
+      auto& peer = target.peers.emplace_back(peer_to_check(member, *self.links, self.fetcher, options.stop));
+      if (!membership->state.partial) continue;
+      peer.holds = [membership, id = member.id](storage::shard_id shard) {
+        return std::ranges::count(membership->state.shards.at(shard.value).voters, id) > 0;
+      };
+    }
   }
   BV_ASSIGN(auto report, check_replicas(target, options));
   for (const auto& finding : report.findings)

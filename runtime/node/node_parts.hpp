@@ -53,7 +53,7 @@ struct node::parts {
   upcasting_log upcast_log{log, options.aggregates};  ///< what read models and subscriptions read
   const read_model_control read_models{ways, [this] { return known.statuses(); }};
   caf::actor closer;
-  const inspector inside{{store, log, types, known, time, options.bounds}};
+  inspector inside{{store, log, types, known, time, options.bounds}};
   durable_mailer mailer;
   ephemeral_channel ephemeral{options.cluster ? options.cluster->net : nullptr};
   node_source source{*store.log, log, log, log.stamps(), std::bind_front(&parts::close_cut, this)};

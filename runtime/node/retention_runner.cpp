@@ -45,6 +45,7 @@ retention_runner::retention_runner(caf::actor_config& config, environment around
 }
 
 caf::behavior retention_runner::make_behavior() {
+  if (around_.calls) watch_departures();
   rest();
   return {[](const run_action& mail) { mail.action(); }};
 }
@@ -67,6 +68,7 @@ void retention_runner::begin_round() {
   if (around_.features && !around_.features->speaks(feature::retention)) return rest();
   if (around_.log.is_quarantined() || !around_.clock_allows_deletion()) return rest();
   if (!holders_current_ && !around_.holders.empty()) return await_holders();
+  note_held_shards();
   check_steadiness();
 }
 
@@ -81,7 +83,12 @@ void retention_runner::begin_holds() {
     if (const auto read = read_run_limit(); !read)
       around_.notes({note_level::warning, "the expiry of saga runs is stalled: " + describe(read.error())});
     for (auto& one : places_) {
-      if (one.does == task::keys)
+      if (!is_held_[one.shard.value])
+        one.has_entities =
+            one.does == task::erasure || (one.does == task::run_rows && !around_.global_run_read_models.empty());
+      else if (!holds(one.shard))
+        continue;
+      else if (one.does == task::keys)
         one.has_entities = keys_are_due_;
       else if (!run_rule_ && (one.does == task::run_rows || one.does == task::run_records))
         one.has_entities =
@@ -136,10 +143,14 @@ void retention_runner::flush_read_models(std::function<void(bool)> then) {
 }
 
 void retention_runner::begin_place() {
-  while (at_ < places_.size() && !places_[at_].has_entities) ++at_;
+  const auto is_skipped = [this](const place& one) {
+    return !one.has_entities || (is_held_[one.shard.value] && !holds(one.shard));
+  };
+  while (at_ < places_.size() && is_skipped(places_[at_])) ++at_;
   if (at_ == places_.size()) return end_round();
   auto& current = places_[at_];
   erasure_.reset();
+  if (!is_held_[current.shard.value]) return begin_remote_place();
   if (current.does != task::rule && current.does != task::erasure) return begin_expiry();
   if (current.does == task::erasure) {
     if (around_.features && !around_.features->speaks(feature::deletion)) return end_round();
@@ -179,9 +190,12 @@ void retention_runner::stumble(const error& why) {
 void retention_runner::step(std::function<result<retention_step>()> work,
                             std::function<void(const retention_step&)> then) {
   in_background([this, work = std::move(work), then = std::move(then)] {
-    const auto done = std::make_shared<const result<retention_step>>(work());
-    caf::anon_send(caf::actor_cast<caf::actor>(this),
-                   run_action{[this, done, then] { *done ? then(**done) : stumble(done->error()); }});
+    const auto shard = places_[at_].shard;
+    const auto done = std::make_shared<const result<retention_step>>(holds(shard) ? work() : retention_step{});
+    caf::anon_send(caf::actor_cast<caf::actor>(this), run_action{[this, shard, done, then] {
+                     if (!holds(shard)) return next();
+                     *done ? then(**done) : stumble(done->error());
+                   }});
   });
 }
 
@@ -226,11 +240,14 @@ std::shared_ptr<gathering> retention_runner::gather_writes(std::size_t count, du
       });
 }
 
-void retention_runner::drop() {
-  if (around_.log.is_quarantined()) return next();
+bool retention_runner::is_erasure_due() {
   if (next_erasure_ > around_.time.now() + around_.wanted.way_back + std::chrono::minutes{1})
     next_erasure_ = {};  // the clock was corrected
-  if (erasure_ && around_.time.now() < next_erasure_) return next();
+  return around_.time.now() >= next_erasure_;
+}
+
+void retention_runner::drop() {
+  if (around_.log.is_quarantined() || (!is_erasure_due() && erasure_)) return next();
   step([this] { return erasure_ ? erasure_->drop() : pass_->drop(); },
        [this](const auto& done) {
          dropped_bytes_ += done.freed_bytes;
@@ -246,7 +263,7 @@ void retention_runner::end_round() {
   if (dropped_bytes_ > 0)
     around_.notes(
         {note_level::info, "retention dropped " + std::to_string(dropped_bytes_) + " bytes of expired events"});
-  if (!unscrubbed_.empty()) return scrub();
+  if (!unscrubbed_.empty() || !remote_deletions_.empty()) return scrub();
   const auto now = around_.time.now();
   if (unclaimed_bytes_ == dropped_bytes_) unclaimed_since_ = now;
   if (unclaimed_bytes_ < unclaimed_bytes_max && now - unclaimed_since_ < unclaimed_time_max) return rest();
@@ -279,7 +296,9 @@ void retention_runner::end_scrub(const result<void>& done) {
   if (!done || std::ranges::none_of(passes, &erasure_pass::is_full))
     next_erasure_ = around_.time.now() + around_.wanted.way_back;
   if (done) {
-    for (const auto& pass : passes) pass.finish();
+    for (const auto& pass : passes)
+      if (holds(pass.shard())) pass.finish();
+    finish_remote_deletions();
     unclaimed_bytes_ = 0;
     around_.notes({note_level::info, "deleted entities have been erased from the data directory"});
   } else {
@@ -289,6 +308,7 @@ void retention_runner::end_scrub(const result<void>& done) {
 }
 
 void retention_runner::reclaim(std::uint16_t shard) {
+  while (shard < shard_count_ && !holds(storage::shard_id{shard})) ++shard;
   if (shard == shard_count_) return rest();
   in_background([this, shard] {
     const auto done = around_.store.log->reclaim(storage::shard_id{shard});

@@ -17,10 +17,12 @@
 #include "runtime/note.hpp"
 #include "runtime/stored_data/erasure_pass.hpp"
 #include "runtime/stored_data/expiry_pass.hpp"
+#include "runtime/stored_data/replica_reports.hpp"
 
 namespace bv::runtime {
 
 class gathering;
+class served_projection;
 class shard;
 
 /// Ends the logs of a node as its rules say: goes through shards
@@ -30,6 +32,7 @@ class shard;
 ///
 /// Deleted entities are one more place in each shard. A round that has erased some ends by rewriting the store's files.
 /// Idempotency keys and finished saga runs have places of their own (expiry/retention_runner_expiry.cpp).
+/// Most places are skipped in a shard that the node does not hold (expiry/retention_runner_remote.cpp).
 ///
 /// What touches the disk runs on `background`, an actor that takes
 /// background_work. Runs on CAF's scheduler; takes run_action.
@@ -59,6 +62,10 @@ class retention_runner final : public mailed_actor {
     std::vector<caf::actor> run_read_models;  ///< the runners of those that follow it
     std::function<bool()> clock_allows_deletion = [] { return true; };
     event_log* subscribed_log = &log;  ///< as the handlers read it
+    shard_calls* calls = nullptr;      ///< null if the node is alone
+    /// Those of `run_read_models` that have rows of all shards, and their served sides.
+    std::vector<caf::actor> global_run_read_models = {};
+    std::vector<const served_projection*> global_run_views = {};
   };
 
   retention_runner(caf::actor_config& config, environment around);
@@ -68,6 +75,8 @@ class retention_runner final : public mailed_actor {
     around_.shards.clear();
     around_.read_models.clear();
     around_.run_read_models.clear();
+    around_.global_run_read_models.clear();
+    following_.reset();
   }
 
  private:
@@ -92,6 +101,8 @@ class retention_runner final : public mailed_actor {
     retention_meter meter = {};
     task does = task::rule;
     std::deque<horizon_record> horizons = {};
+    storage::log_index listed = {};   ///< in a shard of other nodes: the expired runs up to here have no rows
+    std::uint64_t tables_served = 0;  ///< the sum over `global_run_views` when `listed` was set
   };
 
   void rest();
@@ -132,8 +143,26 @@ class retention_runner final : public mailed_actor {
   void look_at_runs();
   void list_runs();
   void drop_runs();
+  void fetch_runs(const std::set<entity_key>& runs);
   /// Has the read models remove the pass's runs. Runs `then` here, unless that failed.
   void remove_run_rows(std::function<void()> then);
+  void remove_run_rows(const std::vector<expired_run>& runs, const std::vector<caf::actor>& read_models,
+                       std::function<void()> then);
+
+  void watch_departures();
+  /// At the start of a round. Forgets what is cached of the shards that have come or gone.
+  void note_held_shards();
+  /// Whether the node has held the shard since the start of the round. Threads: any.
+  [[nodiscard]] bool holds(storage::shard_id shard) const;
+  [[nodiscard]] bool is_erasure_due();
+  void gather_remote_lag();
+  void begin_remote_place();
+  void find_remote_deletions(storage::event_offset after, bool has_deletions);
+  void finish_remote_deletions();
+  void list_remote_runs(storage::log_index removed);
+  /// A handler that runs `then` here. After a failure, the next place begins.
+  template <class Response>
+  std::function<void(result<Response>)> on_response(std::function<void(const Response&)> then);
 
   environment around_;
   std::vector<log_follower> followers_;  ///< the handlers, then this round's holds
@@ -157,6 +186,16 @@ class retention_runner final : public mailed_actor {
   std::optional<timestamp> runs_expire_until_;        ///< in this round; nothing: no horizon moves
   std::vector<storage::event_offset> searched_;       ///< by handler and shard: no event up to there is pending
   std::atomic<bool> has_unflushed_removals_ = false;  ///< of read models' rows
+
+  std::optional<replica_reports> reports_;                             ///< nothing if the node is alone
+  std::vector<bool> is_held_ = std::vector<bool>(shard_count_, true);  ///< at the start of the round
+  const std::shared_ptr<std::vector<std::atomic<bool>>> has_left_ =
+      std::make_shared<std::vector<std::atomic<bool>>>(shard_count_);
+  std::shared_ptr<void> following_;
+  subscription_lag remote_lag_;
+  /// Of this round: shards with deleted entities that are due, and the offsets up to which they were searched.
+  std::vector<std::pair<storage::shard_id, storage::event_offset>> remote_deletions_;
+  bool has_rebuilt_ = false;  ///< in this round
 };
 
 }  // namespace bv::runtime

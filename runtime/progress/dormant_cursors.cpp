@@ -76,6 +76,10 @@ void locate_subscriptions(std::span<log_follower> followers, storage::journal& j
     const event_selection selection{follower.wanted};
     follower.passed.clear();
     for (storage::shard_id shard{0}; shard.value < log.shard_count(); ++shard.value) {
+      if (!log.holds(shard)) {
+        follower.passed.emplace_back();
+        continue;
+      }
       const auto cursor = journal.read_cursor(follower.name, shard).value_or(storage::event_offset{});
       const auto start = find_selected(log, shard, cursor, selection, searched_bytes_max);
       follower.passed.push_back(start ? start->after : cursor);

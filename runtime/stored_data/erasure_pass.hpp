@@ -47,6 +47,7 @@ class erasure_pass {
   /// Does the next part of the work. The pass is done when `more` is false.
   result<retention_step> drop();
 
+  [[nodiscard]] storage::shard_id shard() const { return around_.shard; }
   /// Whether drop() has found tombstones. The caller must then scrub the store and call finish().
   [[nodiscard]] bool needs_scrub() const { return found_ > 0; }
   /// Whether drop() has left due tombstones for another pass.

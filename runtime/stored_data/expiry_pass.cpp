@@ -5,6 +5,7 @@
 
 #include "base/mutation.hpp"
 #include "runtime/entities/entity.hpp"
+#include "runtime/log/event_log.hpp"
 #include "runtime/shard_of.hpp"
 #include "runtime/stored_data/log_pages.hpp"
 #include "storage/expiry.hpp"
@@ -15,7 +16,34 @@ namespace {
 std::string looked_cursor() { return states_cursor(storage::expiring_type); }
 std::string listed_cursor() { return looked_cursor() + "/listed"; }
 
+/// Calls `visit(run, time of the record)` for the runs whose newest record lies in one of the batches.
+template <class Visit>
+result<void> visit_last_records(storage::derived_store& derived, storage::shard_id shard,
+                                std::span<const storage::log_entry> batches, const Visit& visit) {
+  for (const auto& batch : batches) {
+    BV_ASSIGN(const auto head, storage::batch_reader::open(batch.data));
+    BV_TRY(visit_batch_records(batch.data, [&](const auto& record, const auto&) -> result<void> {
+      if (type_of_record(record) != storage::expiring_type) return {};
+      BV_ASSIGN(auto run, entity_key::parse(record.entity));
+      BV_ASSIGN(const auto row, derived.find(shard, run));
+      if (!row || row->last != batch.index) return {};
+      return visit(std::move(run), std::max(record.at, head.written_at()));
+    }));
+  }
+  return {};
+}
+
 }  // namespace
+
+result<std::vector<expired_run>> runs_ending_in(storage::derived_store& derived, storage::shard_id shard,
+                                                std::span<const storage::log_entry> batches) {
+  std::vector<expired_run> runs;
+  BV_TRY(visit_last_records(derived, shard, batches, [&](entity_key run, timestamp at) -> result<void> {
+    runs.push_back({std::move(run), at});
+    return {};
+  }));
+  return runs;
+}
 
 expiry_pass::expiry_pass(environment around, timestamp now, duration way_back)
     : around_(around), now_(now), settled_until_(now - way_back), end_(around.store.derived->through(around.shard)) {}
@@ -32,28 +60,23 @@ std::vector<expired_run> expiry_pass::runs() const {
   return all;
 }
 
-template <class Visit>
-result<void> expiry_pass::visit_last_records(const Visit& visit) const {
-  for (const auto& batch : page_) {
-    BV_ASSIGN(const auto head, storage::batch_reader::open(batch.data));
-    BV_TRY(visit_batch_records(batch.data, [&](const auto& record, const auto&) -> result<void> {
-      if (type_of_record(record) != storage::expiring_type) return {};
-      BV_ASSIGN(auto run, entity_key::parse(record.entity));
-      BV_ASSIGN(const auto row, around_.store.derived->find(around_.shard, run));
-      if (!row || row->last != batch.index) return {};
-      return visit(std::move(run), std::max(record.at, head.written_at()));
-    }));
+result<std::unique_ptr<entity_state>> expiry_pass::read_run(const entity_key& run) {
+  const auto shard = shard_of(run, around_.shard_count);
+  if (around_.holds(shard)) {
+    auto found = recover_entity(around_.store, shard, run, around_.type, around_.bounds);
+    if (around_.holds(shard)) return std::move(found).map([](recovered_entity&& all) { return std::move(all.state); });
   }
-  return {};
+  if (const auto known = remote_states_.find(run); known != remote_states_.end())
+    return around_.type.decode(known->second);
+  needed_.insert(run);
+  return failure(error_kind::unavailable, "log_pending", "the run is on another node");
 }
 
-result<bool> expiry_pass::may_expire(const entity_key& run) const {
+result<bool> expiry_pass::may_expire(const entity_key& run) {
   const aggregate_type::state_reader read = [&](std::string_view id) -> result<std::unique_ptr<entity_state>> {
     const auto key = entity_key::make(run.tenant(), run.type(), id);
     if (!key) return around_.type.create();
-    BV_ASSIGN(auto found,
-              recover_entity(around_.store, shard_of(*key, around_.shard_count), *key, around_.type, around_.bounds));
-    return std::move(found.state);
+    return read_run(*key);
   };
   BV_ASSIGN(const auto found, recover_entity(around_.store, around_.shard, run, around_.type, around_.bounds));
   return around_.type.may_expire(*found.state, now_, read);
@@ -67,12 +90,16 @@ result<retention_step> expiry_pass::look(timestamp until) {
   BV_ASSIGN(page_, read_old_page(log, around_.shard, std::max({looked, horizon, moved_to_}), end_, until, now_));
   if (page_.empty()) return retention_step{};
   std::set<entity_key> staying;
-  BV_TRY(visit_last_records([&](entity_key run, timestamp) -> result<void> {
-    if (finished_.contains(run) || staying.size() == kept_alive_at_once_max) return {};
-    BV_ASSIGN(const bool finished, may_expire(run));
-    (finished ? finished_ : staying).insert(std::move(run));
-    return {};
-  }));
+  BV_TRY(
+      visit_last_records(*around_.store.derived, around_.shard, page_, [&](entity_key run, timestamp) -> result<void> {
+        if (finished_.contains(run) || staying.size() + needed_.size() >= kept_alive_at_once_max) return {};
+        const auto finished = may_expire(run);
+        if (!finished) return is_pending(finished.error()) ? result<void>() : failure(finished.error());
+        (*finished ? finished_ : staying).insert(std::move(run));
+        return {};
+      }));
+  if (!needed_.empty()) return retention_step{.more = true};
+  remote_states_.clear();
   if (std::ranges::any_of(staying, [&](const auto& run) { return requested_.contains(run); }))
     return retention_step{};  // their records are not committed yet
   requested_ = std::move(staying);
@@ -92,10 +119,8 @@ result<retention_step> expiry_pass::list() {
   BV_ASSIGN(const auto horizon, storage::read_horizon(*around_.store.derived, around_.shard));
   BV_ASSIGN(page_, read_page(*around_.store.log, around_.shard, std::max(listed, dropped), std::min(horizon, end_)));
   dead_.clear();
-  BV_TRY(visit_last_records([&](const entity_key& run, timestamp at) -> result<void> {
-    dead_[run.text()].until = at;
-    return {};
-  }));
+  BV_ASSIGN(const auto ended, runs_ending_in(*around_.store.derived, around_.shard, page_));
+  for (const auto& run : ended) dead_[run.key.text()].until = run.until;
   return retention_step{.more = !page_.empty()};
 }
 

@@ -1,10 +1,12 @@
 #pragma once
 
 #include <deque>
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
 #include <span>
+#include <utility>
 #include <vector>
 
 #include "runtime/limits.hpp"
@@ -18,6 +20,10 @@ struct horizon_record {
   storage::log_index horizon;  ///< what it says
   timestamp written_at;
 };
+
+/// The runs whose newest record lies in one of the batches. A run with several records there is repeated.
+result<std::vector<expired_run>> runs_ending_in(storage::derived_store& derived, storage::shard_id shard,
+                                                std::span<const storage::log_entry> batches);
 
 /// Removes finished saga runs from one shard in one round of retention, a page at a time. Blocks on the disk.
 ///
@@ -36,6 +42,7 @@ class expiry_pass {
     const limits& bounds;
     std::span<const log_follower> followers;
     std::deque<horizon_record>& horizons;  ///< kept between rounds, so that each is read once; oldest first
+    std::function<bool(storage::shard_id)> holds = [](storage::shard_id) { return true; };
   };
 
   expiry_pass(environment around, timestamp now, duration way_back);
@@ -43,6 +50,10 @@ class expiry_pass {
   /// Examines the runs whose newest record lies in the next page of those written until `until`. The caller must keep
   /// `without_state` alive, or else move the horizon to `through` unless that is 0.
   result<retention_step> look(timestamp until);
+
+  /// Runs in shards that the node does not hold. If look() needs any, it does nothing else until it has their states.
+  std::set<entity_key> take_needed_runs() { return std::exchange(needed_, {}); }
+  void add_remote_state(const entity_key& run, bytes state) { remote_states_[run] = std::move(state); }
 
   /// Sets runs() to those of the next page before the horizon.
   result<retention_step> list();
@@ -66,10 +77,8 @@ class expiry_pass {
   };
 
   [[nodiscard]] result<storage::log_index> cursor(const std::string& name) const;
-  /// Calls `visit(run, time of the record)` for the runs whose newest record lies in `page_`.
-  template <class Visit>
-  result<void> visit_last_records(const Visit& visit) const;
-  result<bool> may_expire(const entity_key& run) const;
+  result<std::unique_ptr<entity_state>> read_run(const entity_key& run);
+  result<bool> may_expire(const entity_key& run);
   /// The first record of the entity in that batch, with only its numbers and its time; nothing if it was dropped.
   result<std::optional<storage::record_view>> record_at(storage::log_index index, bytes_view entity) const;
   result<std::optional<horizon_record>> settled_horizon();
@@ -87,11 +96,13 @@ class expiry_pass {
   const storage::log_index end_;  ///< of the log when the pass began
   std::vector<storage::log_entry> page_;
 
-  storage::log_index moved_to_;           ///< the horizon that look() has asked for
-  std::set<entity_key> requested_;        ///< to be kept alive, by the last look
-  std::set<entity_key> finished_;         ///< of the page that is being looked at
-  horizon_record settled_;                ///< the newest that is `way_back` old
-  std::set<storage::log_index> earlier_;  ///< batches before `page_` with records of its runs
+  storage::log_index moved_to_;     ///< the horizon that look() has asked for
+  std::set<entity_key> requested_;  ///< to be kept alive, by the last look
+  std::set<entity_key> needed_;
+  std::map<entity_key, bytes> remote_states_;  ///< for the page that is being looked at
+  std::set<entity_key> finished_;              ///< of the page that is being looked at
+  horizon_record settled_;                     ///< the newest that is `way_back` old
+  std::set<storage::log_index> earlier_;       ///< batches before `page_` with records of its runs
   std::map<bytes, dead_run, std::less<>> dead_;
 };
 

@@ -9,6 +9,7 @@
 #include "actors/devices/adapters/twin_topics.hpp"
 #include "actors/devices/contracts/device.hpp"
 #include "actors/devices/contracts/fleet.hpp"
+#include "runtime/partial/deferred_reads.hpp"
 
 namespace bv::mqtt {
 namespace {
@@ -78,6 +79,11 @@ class delta_sender : public std::enable_shared_from_this<delta_sender> {
           concerned.push_back(next->second);
     }
     for (const auto& subscriber : concerned) request(subscriber, entity.id());
+  }
+
+  bool has_subscribers() {
+    const std::lock_guard lock(guard_);
+    return !subscribers_.empty();
   }
 
   void retry() {
@@ -211,18 +217,19 @@ class twin_deltas final : public topic_service {
   /// After an error the same events are read again.
   duration follow() {
     constexpr std::size_t page_size_bytes_max = std::size_t{256} << 10U;
-    auto next = cursor_;
-    const auto more =
-        runtime::read_on(door_.log().events, next, page_size_bytes_max, changes_, [this](runtime::event_page& page) {
-          for (const auto& event : page.events) sender_->on_change(event.entity);
-          return result<void>();
-        });
-    if (more) cursor_ = std::move(next);
+    auto next = ends_of(door_.log().events);
+    if (sender_->has_subscribers()) next = cursor_;  // a later subscriber reads the twin first
+    const auto read = runtime::read_available(door_.log().events, next, page_size_bytes_max, changes_,
+                                              [this](runtime::event_page& page) {
+                                                for (const auto& event : page.events) sender_->on_change(event.entity);
+                                                return result<void>();
+                                              });
+    if (read) cursor_ = std::move(next);
     if (const auto now = std::chrono::steady_clock::now(); now >= retry_at_) {
       retry_at_ = now + twin_retry_delay;
       sender_->retry();
     }
-    return more.value_or(false) ? duration::zero() : twin_retry_delay;
+    return read && read->more ? duration::zero() : twin_retry_delay;
   }
 
   edge::door& door_;

@@ -9,6 +9,9 @@
 #include "protocols/identity/contracts/issuer.hpp"
 #include "protocols/identity/contracts/person.hpp"
 #include "runtime/log/interest_in.hpp"
+#include "runtime/partial/deferred_reads.hpp"
+#include "runtime/partial/shard_calls.hpp"
+#include "runtime/shard_of.hpp"
 
 namespace bv::access {
 namespace {
@@ -49,7 +52,8 @@ class revocations::watched_gateway final : public runtime::gateway {
   runtime::gateway& behind_;
 };
 
-revocations::revocations(runtime::event_log& log) : log_(log), interests_(what_revokes()) {}
+revocations::revocations(runtime::event_log& log, const runtime::shard_calls* replicas)
+    : log_(log), replicas_(replicas), interests_(what_revokes()) {}
 
 void revocations::add_interests(const std::vector<runtime::event_interest>& events) {
   interests_.insert(interests_.end(), events.begin(), events.end());
@@ -78,23 +82,40 @@ void revocations::revoke(const entity_key& entity) {
     if (const auto flag = known.mapped().lock()) *flag = true;
 }
 
-bool revocations::read_on() {
+std::set<storage::shard_id> revocations::stalled_shards(const std::vector<storage::shard_id>& deferred,
+                                                        std::chrono::steady_clock::time_point now) {
+  constexpr std::chrono::seconds deferral_max{1};
+  std::erase_if(deferred_since_, [&](const auto& entry) { return std::ranges::count(deferred, entry.first) == 0; });
+  std::set<storage::shard_id> stalled;
+  for (const auto shard : deferred)
+    if (now - deferred_since_.try_emplace(shard, now).first->second >= deferral_max) stalled.insert(shard);
+  for (storage::shard_id shard{0}; replicas_ && shard.value < log_.shard_count(); shard = shard.next())
+    if (!log_.holds(shard) && replicas_->source_of(shard).value == 0) stalled.insert(shard);
+  return stalled;
+}
+
+bool revocations::read_on(std::chrono::steady_clock::time_point now) {
   constexpr std::size_t page_size_bytes_max = 256 * 1024;
   std::unique_lock lock(guard_);
   if (!read_until_) return false;
   auto at = *read_until_;
   lock.unlock();
-  const auto more = runtime::read_on(log_, at, page_size_bytes_max, interests_, [this](runtime::event_page& page) {
-    for (const auto& event : page.events) revoke(event.entity);
-    return result<void>();
-  });
+  const auto read =
+      runtime::read_available(log_, at, page_size_bytes_max, interests_, [this](runtime::event_page& page) {
+        for (const auto& event : page.events) revoke(event.entity);
+        return result<void>();
+      });
+  const auto stalled = read ? stalled_shards(read->deferred, now) : std::set<storage::shard_id>();
   lock.lock();
-  read_until_ = more ? at : ends_of(log_);
+  read_until_ = read ? at : ends_of(log_);
   // What can't be read may have revoked anything.
-  if (!more)
-    for (const auto& [entity, known] : std::exchange(flags_, {}))
-      if (const auto flag = known.lock()) *flag = true;
-  return more.value_or(false);
+  if (!read || !stalled.empty())
+    std::erase_if(flags_, [&](const auto& entry) {
+      if (read && !stalled.contains(runtime::shard_of(entry.first, log_.shard_count()))) return false;
+      if (const auto flag = entry.second.lock()) *flag = true;
+      return true;
+    });
+  return read && read->more;
 }
 
 }  // namespace bv::access

@@ -2,11 +2,13 @@
 
 #include <algorithm>
 #include <array>
+#include <bit>
 #include <utility>
 
 #include "base/mutation.hpp"
 #include "base/schema/json/envelope.hpp"
 #include "base/trace_context.hpp"
+#include "runtime/partial/deferred_reads.hpp"
 
 namespace bv::connector {
 namespace {
@@ -165,19 +167,27 @@ result<bool> event_source::is_older(storage::shard_id shard, std::uint64_t offse
   return false;
 }
 
-/// Most moments are recent, so it searches back from the end in steps that double, and then bisects.
+/// Most moments are recent, so it searches back from the end in steps that double, and then bisects. In a shard of other
+/// nodes it probes offsets that do not depend on the end, so that a repeated search finds the pages that it has fetched.
 result<runtime::log_cursor> event_source::cursor_at(timestamp moment, dropped_as dropped) const {
   runtime::log_cursor found{runtime::ends_of(log()).offsets};
-  for (std::uint16_t shard = 0; shard < static_cast<std::uint16_t>(found.offsets.size()); ++shard) {
-    std::uint64_t older = 0, newer = found.offsets[shard].value + 1;
-    for (std::uint64_t step = 1; newer - older > 1;) {
+  result<void> pending;
+  for (storage::shard_id shard{0}; shard.value < found.offsets.size(); shard = shard.next()) {
+    std::uint64_t older = 0, newer = found.offsets[shard.value].value + 1;
+    for (std::uint64_t step = 1; newer - older > 1; step *= 2) {
       step = std::min(step, (newer - older) / 2);
-      BV_ASSIGN(const bool too_far, is_older(storage::shard_id{shard}, newer - step, moment, dropped));
-      (too_far ? older : newer) = newer - step;
-      step *= 2;
+      const auto probe = log().holds(shard) ? newer - step : older + std::bit_floor(newer - older - 1);
+      const auto too_far = is_older(shard, probe, moment, dropped);
+      if (!too_far && !runtime::is_pending(too_far.error())) return failure(too_far.error());
+      if (!too_far) {
+        pending = failure(too_far.error());
+        break;
+      }
+      (*too_far ? older : newer) = probe;
     }
-    found.offsets[shard].value = older;
+    found.offsets[shard.value].value = older;
   }
+  BV_TRY(pending);
   return found;
 }
 

@@ -14,6 +14,7 @@
 
 #include "base/mutation.hpp"
 #include "protocols/connector/delivery/retry_schedule.hpp"
+#include "runtime/partial/deferred_reads.hpp"
 
 namespace bv::connector {
 namespace {
@@ -82,7 +83,12 @@ void lane::read(timestamp now) {
     const auto until = end_ ? end_->offsets[shard.value].value : UINT64_MAX;
     // The end can be before the cursor, if another node has delivered events that this one does not have yet.
     if (offset.value >= std::min(until, source_->log().end(shard).value)) continue;
-    auto page = source_->page(shard, offset, accepts_);
+    if (!shard_reads_at_.empty() && now < shard_reads_at_[shard.value]) continue;
+    auto page = runtime::without_waiting([&] { return source_->page(shard, offset, accepts_); });
+    if (runtime::is_deferred(page)) {
+      defer(shard, page.error(), now);
+      continue;
+    }
     if (!page) {
       findings_->trouble = page.error();
       reads_at_ = now + delay_after_trouble;
@@ -94,6 +100,14 @@ void lane::read(timestamp now) {
     if (offset.value < std::min(until, source_->log().end(shard).value)) has_more_ = true;
   }
   if (!has_room()) has_more_ = false;
+}
+
+/// The other shards continue.
+void lane::defer(storage::shard_id shard, const error& why, timestamp now) {
+  if (runtime::is_pending(why)) return void(repeats_at_ = now + runtime::deferred_read_delay);
+  findings_->trouble = why;
+  shard_reads_at_.resize(pages_.size());
+  shard_reads_at_[shard.value] = now + delay_after_trouble;
 }
 
 void lane::add_page(storage::shard_id shard, std::unique_ptr<message_page> page, std::uint64_t until) {
@@ -172,7 +186,9 @@ lane_message* lane::next_retry(timestamp now) {
 void lane::refill(held_entity& entity, timestamp now) {
   auto& stored = entity.stored;
   const auto count = stored.failures > 0 ? 1 : std::min(stored.last_version - stored.version + 1, history_at_once_max);
-  auto read = source_->history(stored.entity, stored.version, count, accepts_);
+  auto read =
+      runtime::without_waiting([&] { return source_->history(stored.entity, stored.version, count, accepts_); });
+  if (!read && runtime::is_pending(read.error())) return void(repeats_at_ = now + runtime::deferred_read_delay);
   if (!read) {
     findings_->trouble = read.error();
     stored.next_at = std::max(stored.next_at, now + delay_after_trouble);
@@ -313,6 +329,9 @@ bool lane::has_ended() const {
 std::optional<timestamp> lane::wakes_at(timestamp now) const {
   if (has_more_) return now;
   auto first = reads_at_ > now ? std::optional(reads_at_) : std::nullopt;
+  if (repeats_at_ > now) keep_earliest(first, repeats_at_);
+  for (const auto at : shard_reads_at_)
+    if (at > now) keep_earliest(first, at);
   for (const auto& [name, entity] : held_)
     if (entity.stored.next_at > now) keep_earliest(first, entity.stored.next_at);
   return first;

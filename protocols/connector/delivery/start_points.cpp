@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "protocols/connector/domain/contracts/positions.hpp"
+#include "runtime/partial/deferred_reads.hpp"
 
 namespace bv::connector {
 namespace {
@@ -69,7 +70,11 @@ result<lane_position> replay_range(const event_source& source, const model::stat
   const auto& window = *state.replay;
   auto begin = log_beginning(log), end = live;
   // A cursor of another log replays nothing. It must not stop the live lane.
-  if (!window.after.empty()) begin = runtime::resume_cursor(log, window.after).value_or(live);
+  if (!window.after.empty()) {
+    const auto after = runtime::resume_cursor(log, window.after);
+    if (runtime::is_deferred(after)) return failure(after.error());
+    begin = after.value_or(live);
+  }
   if (window.only_dead_letters) narrow_to_dead_letters(state, begin, end);
   if (window.since != timestamp{}) {
     BV_ASSIGN(const auto since, source.cursor_at(window.since, event_source::dropped_as::newer));

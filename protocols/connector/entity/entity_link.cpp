@@ -6,6 +6,7 @@
 #include "protocols/connector/delivery/delivery_worker.hpp"
 #include "protocols/connector/delivery/retry_schedule.hpp"
 #include "runtime/log/interest_in.hpp"
+#include "runtime/partial/deferred_reads.hpp"
 #include "runtime/shard_of.hpp"
 
 namespace bv::connector {
@@ -55,7 +56,9 @@ void entity_link::follow_log() {
   auto& log = host_.store.log;
   const auto end = log.end(shard_);
   for (std::size_t pages = 0; followed_ < end && !stale_; ++pages) {
-    const auto page = log.read_kept(shard_, followed_, page_bytes, {&control_events_, 1});
+    const auto page = runtime::without_waiting([&] {
+      return log.read_kept(shard_, followed_, page_bytes, {&control_events_, 1});
+    });
     // Reading the state again is always correct, and cheaper than a long search.
     stale_ = !page || pages == pages_max ||
              std::ranges::any_of(page->events, [&](const auto& event) { return event.entity == entity_; });

@@ -2,6 +2,7 @@
 
 #include "protocols/connector/entity/entity_link.hpp"
 #include "runtime/log/interest_in.hpp"
+#include "runtime/partial/deferred_reads.hpp"
 #include "runtime/shard_of.hpp"
 
 namespace bv::connector {
@@ -26,11 +27,11 @@ std::optional<timestamp> undeclared_watch::turn(timestamp now) {
   if (!followed_) list_all();
   auto& log = host_.store.log;
   const auto declarations = runtime::interest_in<model::contract, model::declared>();
-  const auto more = runtime::read_on(log, *followed_, page_bytes, {&declarations, 1}, [this](const auto& page) {
+  const auto read = runtime::read_available(log, *followed_, page_bytes, {&declarations, 1}, [this](const auto& page) {
     for (const auto& event : page.events) add(event.entity.id());
     return result<void>();
   });
-  if (!more) {
+  if (!read) {
     restart_later();
     return restart_at_;
   }
@@ -38,7 +39,7 @@ std::optional<timestamp> undeclared_watch::turn(timestamp now) {
     const bool leads = log.led_here(runtime::shard_of(entity_of(id), log.shard_count()));
     if (!std::exchange(marked, leads) && leads) undeclare(id);
   }
-  return *more ? std::optional(now) : std::nullopt;
+  return read->next_at(now);
 }
 
 /// The log is followed from before the list is read, so that no declaration falls between the two.

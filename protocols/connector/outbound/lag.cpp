@@ -14,7 +14,10 @@ result<delivery_lag> lag_after(runtime::event_log& log, const runtime::log_curso
   if (selection.interests.empty()) return lag;
   for (storage::shard_id shard{0}; shard.value < log.shard_count(); ++shard.value) {
     const auto end = log.end(shard);
-    BV_ASSIGN(const auto start, find_selected(log, shard, cursor.offsets[shard.value], selection, searched_bytes_max));
+    const auto after = cursor.offsets[shard.value];
+    auto found = find_selected(log, shard, after, selection, searched_bytes_max);
+    if (runtime::is_deferred(found)) found = runtime::selection_start{after, std::nullopt};
+    BV_ASSIGN(const auto start, std::move(found));
     lag.events += end.value - std::min(end.value, start.after.value);
     if (start.at && (lag.oldest_at == timestamp{} || *start.at < lag.oldest_at)) lag.oldest_at = *start.at;
   }

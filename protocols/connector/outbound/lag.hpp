@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "runtime/log/event_log.hpp"
+#include "runtime/partial/deferred_reads.hpp"
 #include "runtime/query.hpp"
 
 namespace bv::connector {
@@ -16,7 +17,8 @@ struct delivery_lag {
   timestamp oldest_at = {};  ///< of those first events; 0 if none was found
 };
 
-/// Searches a bounded part of each shard after the cursor, and counts the rest as lag.
+/// Searches a bounded part of each shard after the cursor, and counts the rest as lag. A shard that cannot be reached
+/// is not searched.
 result<delivery_lag> lag_after(runtime::event_log& log, const runtime::log_cursor& cursor,
                                const runtime::event_selection& selection);
 
@@ -37,7 +39,9 @@ class list_with_lag final : public runtime::query_handler {
     BV_TRY(decode(response, page));
     for (auto& row : page.items) {
       // A row whose lag is unknown must not hide the others. If the cause persists, its delivery fails and reports it.
-      const auto lag = lag_of_(row).value_or(delivery_lag{});
+      const auto found = lag_of_(row);
+      if (runtime::is_deferred(found)) return failure(found.error());
+      const auto lag = found.value_or(delivery_lag{});
       row.lag_events = lag.events;
       row.oldest_pending_at = lag.oldest_at;
     }

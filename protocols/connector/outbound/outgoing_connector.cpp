@@ -17,6 +17,7 @@
 #include "protocols/connector/domain/contracts/positions.hpp"
 #include "protocols/connector/outbound/envelopes.hpp"
 #include "protocols/connector/outbound/stored_position.hpp"
+#include "runtime/partial/deferred_reads.hpp"
 
 namespace bv::connector {
 namespace {
@@ -97,7 +98,7 @@ void outgoing_connector::adopt(const model::state& state, timestamp now) {
       {.limits = declared_.limits, .dead_letters_max = dead_letters_max, .tracks_epoch = true, .seed = random_.next()});
   if (!worker) {
     note_trouble(worker.error(), now);
-    return link_.refresh(worker_retry_delay);
+    return link_.refresh(runtime::is_pending(worker.error()) ? runtime::deferred_read_delay : worker_retry_delay);
   }
   worker_ = *std::move(worker);
   warn_of_changed_start(state);
@@ -192,6 +193,7 @@ void outgoing_connector::poll_sink(timestamp now) {
 void outgoing_connector::resume_sink(timestamp now) {
   auto resumed = resume_position(worker_->source(), *stored_, link_.state().start_at);
   if (!resumed) {
+    if (runtime::is_pending(resumed.error())) return;
     if (resumed.error().code == "position_ahead" && now < progress_at_ + replication_wait_max) return;
     return fail_sink(resumed.error(), now);
   }
@@ -206,7 +208,8 @@ void outgoing_connector::resume_sink(timestamp now) {
     }
   }
   if (!mutated("connector-stored-position-ignored"))
-    if (const auto moved = worker_->seek(resumed->cursor, link_.state()); !moved) return fail_sink(moved.error(), now);
+    if (const auto moved = worker_->seek(resumed->cursor, link_.state()); !moved)
+      return runtime::is_pending(moved.error()) ? void() : fail_sink(moved.error(), now);
   stored_.reset();
   position_ = *std::move(resumed);
   sink_->commit(*position_);
@@ -252,7 +255,7 @@ void outgoing_connector::close_sink() {
 }
 
 void outgoing_connector::note_trouble(error why, timestamp now) {
-  if (why.code == "log_behind") return;  // replication ends it
+  if (why.code == "log_behind" || runtime::is_pending(why)) return;  // replication ends it
   trouble_ = std::move(why);
   trouble_until_ = now + trouble_lasts;
 }

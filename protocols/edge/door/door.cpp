@@ -19,12 +19,14 @@
 #include "protocols/edge/shares/reading_room.hpp"
 #include "runtime/cluster/ephemeral_channel.hpp"
 #include "runtime/mirror/pending_topic.hpp"
+#include "runtime/partial/deferred_reads.hpp"
 #include "runtime/read_models/control.hpp"
+#include "runtime/shard_of.hpp"
 
 namespace bv::edge {
 namespace {
 
-constexpr unsigned reading_threads = 2;
+constexpr unsigned reading_threads = 2, remote_reading_threads = 4;
 constexpr shared_limit streams_limit{"streams", "too_many_streams", "live streams ([http] streams_max)", 5000};
 
 guard_options completed_for(const node_behind& node, guard_options how) {
@@ -43,6 +45,7 @@ std::shared_ptr<span_exchange> connect_spans(const node_behind& node) {
 
 result<events_read> collect(const event_source& from, event_filter filter, runtime::log_cursor after, log_horizon until,
                             std::size_t count_max) {
+  BV_TRY(runtime::move_to_current_epoch(from.events, after));
   const auto members = filter.track_membership();
   if (members) members->position = after;
   BV_TRY(refresh_membership(from.members, members.get(), until.seen));
@@ -52,6 +55,7 @@ result<events_read> collect(const event_source& from, event_filter filter, runti
   events_read found{.after = std::move(after)};
   log_merge merged(std::move(until), found.after, filter,
                    [&](storage::shard_id shard, storage::event_offset at) -> result<std::shared_ptr<shown_page>> {
+                     if (can_skip(from.events, filter, shard)) return shown_page::skip(from, shard);
                      if (pages_left == 0) return nullptr;
                      --pages_left;
                      return shown_page::read(from, shard, at, page_size_bytes_max, filter.interests());
@@ -127,6 +131,9 @@ struct door::parts {
                node.cluster,  guarded.members.get(), node.is_blocked,      node.redactor_with(keys)},
         room(std::make_shared<reading_room>(reading_threads, how.readings_waiting_max, how.guarded.each,
                                             how.on_exception)),
+        remote_room(node.replicas ? std::make_shared<reading_room>(remote_reading_threads, how.readings_waiting_max,
+                                                                   how.guarded.each, how.on_exception)
+                                  : room),
         streams(std::make_shared<bulkhead>(streams_limit, default_streams_max, how.guarded.each,
                                            how.guarded.each.streams_per_caller_max)),
         live(source, how.heartbeat) {
@@ -144,6 +151,7 @@ struct door::parts {
   const time_source now;
   const event_source source;
   const std::shared_ptr<reading_room> room;
+  const std::shared_ptr<reading_room> remote_room;  ///< reads that wait for other nodes must not delay queries
   const std::shared_ptr<bulkhead> streams;
   const query_call::environment for_queries{entities, source, *guarded.signals, *room, keys, now};
   hub live;
@@ -156,6 +164,10 @@ struct door::parts {
       return source.redaction.redact(root, shown, {}, {}).map([&] { return shown; });
     };
     if (auto signal = pending_signal(entities.contracts(), message, open)) live.pass_on(*std::move(signal));
+  }
+
+  [[nodiscard]] reading_room& room_for(const entity_key& entity) const {
+    return node.events.holds(runtime::shard_of(entity, node.events.shard_count())) ? *room : *remote_room;
   }
 
   [[nodiscard]] reading_room::preparation as_level_as(runtime::consistency wanted) const {
@@ -230,7 +242,7 @@ void door::history(const caller& who, const entity_key& entity, std::uint64_t af
   if (!contract) return answer(failure(unknown_type(entity.type())));
   entities().allow(who, element::events_of(*contract), entity, [=, p = parts_](const result<void>& allowed) {
     if (!allowed) return answer(failure(allowed.error()));
-    p->room->read<std::vector<runtime::logged_event>>(
+    p->room_for(entity).read<std::vector<runtime::logged_event>>(
         who, contract->deletable() ? p->unless_deleted(entity, wanted) : p->as_level_as(wanted),
         [=]() -> result<std::vector<runtime::logged_event>> {
           BV_ASSIGN(auto events, authorize_withheld(who, *contract)
@@ -291,7 +303,8 @@ result<clearance> door::clear(const caller& who, std::span<const runtime::event_
 void door::read(const caller& who, clearance of, runtime::log_cursor after, std::size_t count_max,
                 handler<events_read> answer) {
   const auto& from = parts_->source;
-  parts_->room->read<events_read>(
+  const auto& room = runtime::holds_all_shards(from.events) ? parts_->room : parts_->remote_room;
+  room->read<events_read>(
       who, [&from](const handler<void>& then) { when_causes_are_here(from, [then] { then({}); }); },
       [p = parts_, of = std::move(of), after = std::move(after), settled = ends_of(from.events), count_max] {
         return collect(p->source, of.filter(), after, {settled, ends_of(p->source.events)}, count_max);
@@ -312,7 +325,7 @@ result<void> door::watch(const caller& who, const entity_key& entity, const hub:
 
 void door::stored_history(const caller& who, const entity_key& entity, std::uint64_t after_version,
                           std::size_t count_max, handler<std::vector<runtime::logged_event>> answer) {
-  parts_->room->read<std::vector<runtime::logged_event>>(
+  parts_->room_for(entity).read<std::vector<runtime::logged_event>>(
       who, parts_->as_level_as(runtime::consistency::linearizable),
       [=, p = parts_] { return p->source.events.history(entity, after_version, count_max); }, std::move(answer));
 }
@@ -338,7 +351,9 @@ void door::pass_on(const caller& who, const entity_key& about, std::string notic
 }
 
 result<runtime::log_cursor> door::cursor(std::string_view text, std::string_view where) const {
-  auto parsed = runtime::resume_cursor(parts_->node.events, text);
+  auto& events = parts_->node.events;
+  auto parsed = runtime::without_waiting([&] { return runtime::resume_cursor(events, text); });
+  if (runtime::is_deferred(parsed)) parsed = runtime::parse_cursor(text, events.shard_count());
   if (!parsed) parsed.error().context = where;
   return parsed;
 }
@@ -346,6 +361,7 @@ result<runtime::log_cursor> door::cursor(std::string_view text, std::string_view
 void door::stop() {
   parts_->live.stop();
   parts_->room->stop();
+  parts_->remote_room->stop();
   if (parts_->inspected) parts_->inspected->stop();
 }
 

@@ -26,6 +26,7 @@ class ephemeral_channel;
 class inspector;
 class projection_view;
 class read_model_control;
+class shard_calls;
 class tracer;
 struct event_position;
 }  // namespace bv::runtime
@@ -58,6 +59,7 @@ struct node_behind {
   block_check is_blocked = {};                               ///< null: nobody is blocked
   std::shared_ptr<const retraction_index> retractions = {};  ///< null if no contract has `$retractedBy`
   run_secrecy_lookup secrecy_of_run = {};
+  const runtime::shard_calls* replicas = nullptr;  ///< null if the node is alone
 
   [[nodiscard]] redactor redactor_with(std::shared_ptr<personal_keys> keys) const {
     return {std::move(keys), retractions, secrecy_of_run};
@@ -150,6 +152,7 @@ class door {
   void pass_on(const caller& who, const entity_key& about, std::string notice, handler<void> answer);
 
   /// A cursor's text; empty: before the first event. Error `bad_cursor`, with `where` as its context.
+  /// A cursor from before a restore keeps its epoch if other nodes must be asked; read() and listen() accept it.
   [[nodiscard]] result<runtime::log_cursor> cursor(std::string_view text, std::string_view where) const;
   /// The log itself: for its ends and for envelopes, and for who reads it at his own pace with a clearance.
   [[nodiscard]] const event_source& log() const;

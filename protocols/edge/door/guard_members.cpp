@@ -6,6 +6,7 @@
 #include "protocols/edge/door/owners.hpp"
 #include "protocols/edge/live/signal_exchange.hpp"
 #include "protocols/edge/members/member_index.hpp"
+#include "runtime/partial/deferred_reads.hpp"
 
 namespace bv::edge {
 namespace {
@@ -41,9 +42,9 @@ void guard::parts::judge_member(const policy::question& asked, const runtime::en
                                 std::function<void(explanation)> answer) {
   const auto decide = [self = shared_from_this(), who = asked.who, what = asked.what, entity = *asked.entity, ruling,
                        answer](const result<void>& current) {
-    const auto offset = current.and_then([&] { return self->check_membership(who, what, entity); });
-    answer(offset ? explanation{ruling.said, ruling.rule, ruling.rule_id, *offset}
-                  : explanation{failure(offset.error())});
+    constexpr int attempts_max = 64;
+    if (!current) return answer(explanation{failure(current.error())});
+    self->decide_membership(who, what, entity, ruling, attempts_max, answer);
   };
   const auto as_member = [self = shared_from_this(), stale = seen.stale.has_value(), decide] {
     stale ? decide({}) : self->behind.when_current({}, decide);
@@ -56,12 +57,26 @@ void guard::parts::judge_member(const policy::question& asked, const runtime::en
              });
 }
 
+/// Catching up takes a round trip, as does fetching the changes.
+void guard::parts::decide_membership(const caller& who, const element& what, const entity_key& entity,
+                                     const explanation& ruling, int attempts_left,
+                                     const std::function<void(explanation)>& answer) {
+  const auto offset = runtime::without_waiting([&] { return check_membership(who, what, entity); });
+  if (offset) return answer({ruling.said, ruling.rule, ruling.rule_id, *offset});
+  if (!runtime::is_pending(offset.error()) || attempts_left == 1) return answer({failure(offset.error())});
+  behind.when_current({}, [=, self = shared_from_this()](const result<void>& current) {
+    if (!current) return answer({failure(current.error())});
+    self->decide_membership(who, what, entity, ruling, attempts_left - 1, answer);
+  });
+}
+
 void guard::parts::confirm(const caller& who, const element& what, const entity_key& entity, std::optional<bytes> input,
                            std::function<void(result<void>)> answer) {
   const auto said = weigh(rules().get(), {who, what, &entity, input}).said;
   if (!said) return answer(failure(said.error()));
   const bool by_membership = *said == verdict::if_his_own && what.needs_membership();
-  if (*said == verdict::granted || (by_membership && check_membership(who, what, entity))) return answer({});
+  const auto is_member = [&] { return check_membership(who, what, entity).has_value(); };
+  if (*said == verdict::granted || (by_membership && runtime::without_waiting(is_member))) return answer({});
   // This node may not have the joining event yet, or the state decides.
   view_judged(who, what, std::move(input), {.entity = entity},
               [entity, by_owner = *said == verdict::if_his_own && !by_membership,

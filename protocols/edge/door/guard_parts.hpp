@@ -89,6 +89,9 @@ struct guard::parts : std::enable_shared_from_this<parts> {
   /// Responds with `ruling` to a member or an owner, and with `not_a_member` to others.
   void judge_member(const policy::question& asked, const runtime::entity_view& seen, explanation ruling,
                     std::function<void(explanation)> answer);
+  /// The last step of judge_member(). It is repeated while changes of members are on their way from another node.
+  void decide_membership(const caller& who, const element& what, const entity_key& entity, const explanation& ruling,
+                         int attempts_left, const std::function<void(explanation)>& answer);
   void confirm(const caller& who, const element& what, const entity_key& entity, std::optional<bytes> input,
                std::function<void(result<void>)> answer);
   void send_hiding_version(const caller& who, runtime::command_request request, admission let_in,
@@ -97,7 +100,8 @@ struct guard::parts : std::enable_shared_from_this<parts> {
                    runtime::receipt_handler answer);
 
   [[nodiscard]] result<void> check_full_read(const caller& who, const entity_key& entity) const;
-  [[nodiscard]] bool may_read_source(const caller& who, const message_origin& origin, std::string_view source) const;
+  [[nodiscard]] result<bool> may_read_source(const caller& who, const message_origin& origin,
+                                             std::string_view source) const;
   [[nodiscard]] visibility visibility_of(const caller& who) const;
   /// A handler that redacts the entity's state for the caller, and passes it to `answer`.
   [[nodiscard]] runtime::view_handler redacting(const caller& who, const schema::aggregate_contract& contract,

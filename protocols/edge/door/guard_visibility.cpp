@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "protocols/edge/door/guard_parts.hpp"
+#include "runtime/partial/deferred_reads.hpp"
 
 namespace bv::edge {
 
@@ -17,7 +18,8 @@ result<void> guard::parts::check_full_read(const caller& who, const entity_key& 
   return authorize_withheld(who, *contract);
 }
 
-bool guard::parts::may_read_source(const caller& who, const message_origin& origin, std::string_view source) const {
+result<bool> guard::parts::may_read_source(const caller& who, const message_origin& origin,
+                                           std::string_view source) const {
   // Such a caller has access only as the owner, for whom the data was copied.
   if (const auto* const derived = origin.contract; derived && derived->owned() &&
                                                    who.reach_of(derived->state_scope()) == reach::own &&
@@ -30,8 +32,10 @@ bool guard::parts::may_read_source(const caller& who, const message_origin& orig
   if (!entity) return !source.starts_with("bv_") || who.reach_of("*") == reach::any;
   if (check_full_read(who, *entity)) return true;
   const auto what = element::events_of(*contracts.find(entity->type()));
-  return what.needs_membership() && weigh(rules().get(), {who, what, &*entity}).said == verdict::if_his_own &&
-         check_membership(who, what, *entity);
+  if (!what.needs_membership() || weigh(rules().get(), {who, what, &*entity}).said != verdict::if_his_own) return false;
+  const auto membership = check_membership(who, what, *entity);
+  if (runtime::is_deferred(membership)) return failure(membership.error());
+  return membership.has_value();
 }
 
 visibility guard::parts::visibility_of(const caller& who) const {

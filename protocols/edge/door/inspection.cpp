@@ -12,6 +12,7 @@
 #include "protocols/edge/receipts/own_ids.hpp"
 #include "protocols/edge/shares/reading_room.hpp"
 #include "protocols/edge/trial_json.hpp"
+#include "runtime/partial/deferred_reads.hpp"
 
 namespace bv::edge {
 namespace {
@@ -261,14 +262,19 @@ void inspection::trace(const caller& who, clearance of, std::string trace_id, ti
                        door::handler<runtime::trace_found> answer) const {
   auto filter = of.filter();
   const auto members = filter.track_membership();
-  const auto shown = [p = parts_, filter, members](const runtime::logged_event& event) {
-    const auto* const contract = p->source.contracts.find(event.entity.type());
-    const auto* const type = contract ? contract->find_event(event.ordinal) : nullptr;
-    return type && refresh_membership(p->source.members, members.get(), ends_of(p->source.events)) &&
-           filter.shows(event) && filter.wants({event.offset, contract->name(), type->type, event.entity, event.at});
-  };
   const auto make = [=, p = parts_]() -> result<runtime::trace_found> {
+    result<void> complete;
+    const auto shown = [&](const runtime::logged_event& event) {
+      const auto* const contract = p->source.contracts.find(event.entity.type());
+      const auto* const type = contract ? contract->find_event(event.ordinal) : nullptr;
+      if (!type || !complete) return false;
+      const auto refreshed = refresh_membership(p->source.members, members.get(), ends_of(p->source.events));
+      if (runtime::is_deferred(refreshed)) complete = refreshed;
+      return refreshed && filter.shows(event) &&
+             filter.wants({event.offset, contract->name(), type->type, event.entity, event.at});
+    };
     BV_ASSIGN(auto found, p->inside.find_trace({.id = trace_id, .near = near, .shown = shown}));
+    BV_TRY(complete);
     BV_TRY(p->redact_events(who, found.events));
     return found;
   };

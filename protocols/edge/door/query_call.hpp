@@ -93,9 +93,11 @@ inline result<std::optional<bytes>> query_call::read() {
   };
   from.may_read = [this](const entity_key& entity) { return around_->entities.check_full_read(who_, entity); };
   const auto reader = around_->entities.visibility_of(who_);
-  from.reads_source = [&](std::string_view source) { return reader.may_read_source({}, source); };
+  source_check sources{reader};
+  from.reads_source = std::ref(sources);
   if (around_->keys) from.open = [this](std::string_view sealed) { return around_->keys->open(sealed); };
   auto response = execution_.answer(parameters_, from, who_.tenant());
+  BV_TRY(sources.outcome);
   if (!response) return std::optional<bytes>();
   BV_ASSIGN(auto found, *std::move(response));
   BV_TRY(around_->source.redaction.redact(query_.contract().answer(), found, {}, reader));

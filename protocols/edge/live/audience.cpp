@@ -12,12 +12,16 @@
 //
 // A stream that depends on memberships loads them from the member_index while it is behind. While it is level, it gets
 // their changes at the head: it has one topic for each of its entities, and one for changes of its principal.
+//
+// The audience never waits for another node. Of a shard that the node does not hold, the head reads only the types that
+// level listeners want.
 #include "protocols/edge/live/audience.hpp"
 
 #include <algorithm>
 #include <utility>
 
 #include "protocols/edge/members/member_index.hpp"
+#include "runtime/partial/deferred_reads.hpp"
 #include "runtime/shard_of.hpp"
 
 namespace bv::edge {
@@ -59,8 +63,12 @@ bool is_across_block(const event_source& source, const ephemeral_message& messag
          source.is_blocked(message.about.tenant(), message.sender, stream.members->principal());
 }
 
+result<void> refresh_stream(const event_source& source, const seat& stream, const runtime::log_cursor& needed) {
+  return runtime::without_waiting([&] { return refresh_membership(source.members, stream.members.get(), needed); });
+}
+
 result<std::string> render(const seat& stream, shown_page& page, std::size_t index, runtime::log_cursor before) {
-  BV_ASSIGN(const auto event, page.redacted(index, stream.filter.reader()));
+  BV_ASSIGN(const auto event, runtime::without_waiting([&] { return page.redacted(index, stream.filter.reader()); }));
   before.offsets[page.shard().value] = page.at(index).offset;
   return stream.to->format().render({event.logged, page.contract(index), page.at(index).type, event.envelope, before});
 }
@@ -70,14 +78,15 @@ result<std::string> render(const seat& stream, shown_page& page, std::size_t ind
 void audience::add(std::shared_ptr<seat> one) {
   one->members = one->filter.track_membership();
   seats_.insert(one);
+  has_progress_ = true;
   stir(std::move(one));
 }
 
 bool audience::turn(const log_horizon& until) {
   // What the head can't read, each tries for himself: it may be nothing that he wants.
-  if (!topics_.empty() && !move_head(until))
-    for (const auto& one : seats_)
-      if (one->level) fall_behind(*one);
+  const auto moved = topics_.empty() ? result<void>() : move_head(until);
+  is_head_waiting_ = !moved && runtime::is_pending(moved.error());
+  if (!moved && !is_head_waiting_) release_head();
   if (topics_.empty()) head_ = until.settled;
   for (auto left = std::min(waiting_.size(), visits_a_turn_max); left > 0; --left) {
     const auto next = std::move(waiting_.front());
@@ -88,10 +97,19 @@ bool audience::turn(const log_horizon& until) {
   return !waiting_.empty();
 }
 
+void audience::release_head() {
+  for (const auto& one : seats_)
+    if (one->level) fall_behind(*one);
+}
+
 result<void> audience::move_head(const log_horizon& until) {
   const event_filter all;
   log_merge merged(until, head_, all, [this](storage::shard_id shard, storage::event_offset after) {
-    return shown_page::read(from_, shard, after, page_size_bytes_max);
+    const nonblocking_scope scope;
+    if (from_.events.holds(shard)) return shown_page::read(from_, shard, after, page_size_bytes_max);
+    if (const auto interests = wanted_.of(shard))
+      return shown_page::read(from_, shard, after, page_size_bytes_max, *interests);
+    return result<std::shared_ptr<shown_page>>(shown_page::skip(from_, shard));
   });
   for (;; merged.pass()) {
     BV_ASSIGN(const auto next, merged.next());
@@ -158,7 +176,7 @@ void audience::visit(const std::shared_ptr<seat>& one, const log_horizon& until)
   if (!one->to->gone()) {
     const auto outcome = one->level ? result<void>() : catch_up(*one, until);
     if (outcome) return;
-    if (is_members_lag(outcome.error())) return void(postponed_.insert(one));
+    if (is_members_lag(outcome.error()) || runtime::is_deferred(outcome)) return void(postponed_.insert(one));
     one->to->end(outcome.error());
   }
   if (one->level) leave_topics(*one);
@@ -172,11 +190,15 @@ void audience::retry_postponed() {
 
 result<void> audience::catch_up(seat& one, const log_horizon& until) {
   reads_left_ = reads_a_visit_and_shard_max * head_.offsets.size();
+  if (!one.resumed) {
+    BV_TRY(runtime::without_waiting([&] { return runtime::move_to_current_epoch(from_.events, one.at); }));
+    one.resumed = true;
+  }
   if (one.members) one.members->position = one.at;
   while (!covers(one.at, head_)) {
     if (!one.reading) {
       const log_horizon horizon{head_, furthest(until.seen, head_)};
-      BV_TRY(refresh_membership(from_.members, one.members.get(), horizon.seen));
+      BV_TRY(refresh_stream(from_, one, horizon.seen));
       one.reading = std::make_unique<log_merge>(horizon, one.at, one.filter,
                                                 std::bind_front(&audience::page_for, this, std::cref(one.filter)));
     }
@@ -197,7 +219,7 @@ result<void> audience::catch_up(seat& one, const log_horizon& until) {
     one.at = furthest(std::move(one.at), ended->until().settled);
   }
   one.reading.reset();
-  BV_TRY(refresh_membership(from_.members, one.members.get(), head_));
+  BV_TRY(refresh_stream(from_, one, head_));
   BV_TRY(check_stream_access(one));
   join(one);
   return {};
@@ -205,18 +227,22 @@ result<void> audience::catch_up(seat& one, const log_horizon& until) {
 
 result<std::shared_ptr<shown_page>> audience::page_for(const event_filter& filter, storage::shard_id shard,
                                                        storage::event_offset after) {
+  if (can_skip(from_.events, filter, shard)) return shown_page::skip(from_, shard);
   if (reads_left_ == 0) return nullptr;
   --reads_left_;
   if (pages_.size() == pages_kept_max) pages_.clear();
   auto& page = pages_[{filter.kinds(), shard, after}];
   if (!page) {
+    const nonblocking_scope scope;
     BV_ASSIGN(page, shown_page::read(from_, shard, after, page_size_bytes_max, filter.interests()));
+    has_progress_ = true;
   }
   return page;
 }
 
 void audience::join(seat& one) {
   one.level = one.ahead = true;
+  wanted_.add(one.filter);
   for (auto& topic : one.filter.topics()) topics_[std::move(topic)].insert(&one);
   if (!one.members) return;
   topics_[principal_topic(one.members->tenant(), one.members->principal())].insert(&one);
@@ -225,6 +251,7 @@ void audience::join(seat& one) {
 }
 
 void audience::leave_topics(seat& one) {
+  wanted_.remove(one.filter);
   for (const auto& topic : one.filter.topics()) leave_topic(topic, one);
   if (!one.members) return;
   leave_topic(principal_topic(one.members->tenant(), one.members->principal()), one);

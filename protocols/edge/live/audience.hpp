@@ -8,7 +8,9 @@
 #include <tuple>
 #include <unordered_map>
 #include <unordered_set>
+#include <utility>
 
+#include "protocols/edge/live/interest_counts.hpp"
 #include "protocols/edge/live/listener.hpp"
 #include "protocols/edge/live/log_merge.hpp"
 #include "runtime/read_models/members_projection.hpp"
@@ -27,6 +29,7 @@ struct seat : std::enable_shared_from_this<seat> {
   std::atomic<bool> level{false};
   bool ahead = false;                  ///< of the head, in some shard, when that was last looked at
   bool quiet = false;                  ///< it was told nothing since the last greet_the_quiet()
+  bool resumed = false;                ///< `at` is known to be of the log's epoch
   std::unique_ptr<log_merge> reading;  ///< goes on where it had no more room
 };
 
@@ -34,7 +37,7 @@ struct seat : std::enable_shared_from_this<seat> {
 class audience {
  public:
   /// `from` must outlive it.
-  explicit audience(const event_source& from) : from_(from) {}
+  explicit audience(const event_source& from) : from_(from), wanted_(from.events.shard_count()) {}
 
   void add(std::shared_ptr<seat> one);
   /// Its listener has room again, or is gone.
@@ -44,7 +47,15 @@ class audience {
   /// A notice goes to the listeners that name its entity, a signal to all that receive the entity's events. Listeners
   /// that are behind miss both.
   void pass_on(const ephemeral_message& message);
-  /// Whether listeners wait for the list of members to catch up. They continue in the turn after retry_postponed().
+  /// Whether the last turn ended early because events are on their way from another node.
+  [[nodiscard]] bool is_head_waiting() const { return is_head_waiting_; }
+  /// Lets each listener read for itself, so that only those wait that need the missing events.
+  void release_head();
+
+  /// Whether a listener has come or read a page since the last call. One that is postponed may then continue soon.
+  bool take_progress() { return std::exchange(has_progress_, false); }
+  /// Whether listeners wait for the list of members or for another node. They continue in the turn after
+  /// retry_postponed().
   [[nodiscard]] bool has_postponed() const { return !postponed_.empty(); }
   void retry_postponed();
   /// Tells those where they are who were told nothing since it was last called. It sends only the first batch, so that
@@ -70,6 +81,8 @@ class audience {
 
   const event_source& from_;
   runtime::log_cursor head_;
+  interest_counts wanted_;  ///< by those who are level
+  bool is_head_waiting_ = false, has_progress_ = false;
   std::unordered_set<std::shared_ptr<seat>> seats_, postponed_;
   std::unordered_map<std::string, std::unordered_set<seat*>> topics_;  ///< of those who are level
   std::deque<std::shared_ptr<seat>> waiting_;

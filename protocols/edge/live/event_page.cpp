@@ -7,6 +7,7 @@
 #include "base/text/split.hpp"
 #include "protocols/edge/members/stream_membership.hpp"
 #include "protocols/edge/rights/withheld.hpp"
+#include "runtime/shard_of.hpp"
 
 namespace bv::edge {
 
@@ -165,6 +166,20 @@ result<std::shared_ptr<shown_page>> shown_page::read(const event_source& around,
                             type && is_event_withheld(*contract, event.payload, event.at), event.stamp});
   }
   return made;
+}
+
+std::shared_ptr<shown_page> shown_page::skip(const event_source& around, storage::shard_id shard) {
+  auto page = std::make_shared<shown_page>();
+  page->around_ = &around;
+  page->shard_ = shard;
+  page->through_ = around.events.end(shard);
+  page->at_end_ = true;
+  return page;
+}
+
+bool can_skip(const runtime::event_log& log, const event_filter& filter, storage::shard_id shard) {
+  const auto& entity = filter.entity();
+  return entity && !log.holds(shard) && runtime::shard_of(*entity, log.shard_count()) != shard;
 }
 
 bool shown_page::depends_on_reader(std::size_t index) const {

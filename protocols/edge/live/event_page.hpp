@@ -108,6 +108,9 @@ class shown_page {
                                                   storage::event_offset after, std::size_t size_bytes_max,
                                                   std::span<const runtime::event_interest> wanted = {});
 
+  /// A page without events that ends with the shard's log.
+  static std::shared_ptr<shown_page> skip(const event_source& around, storage::shard_id shard);
+
   [[nodiscard]] storage::shard_id shard() const { return shard_; }
   [[nodiscard]] std::size_t size() const { return logged_.size(); }
   [[nodiscard]] storage::event_offset through() const { return through_; }
@@ -146,6 +149,9 @@ class shown_page {
   storage::event_offset through_;
   bool at_end_ = false;
 };
+
+/// Whether the shard is on other nodes and cannot have an event for the filter. Its reader must not depend on them.
+bool can_skip(const runtime::event_log& log, const event_filter& filter, storage::shard_id shard);
 
 /// The envelope of an event that has been redacted, as JSON.
 result<std::string> envelope_of(const event_source& around, const runtime::logged_event& event, schema::instants times);

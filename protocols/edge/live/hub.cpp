@@ -1,12 +1,14 @@
 // The audience's thread. It sleeps until the log grows, somebody comes, goes or can catch up, or a heartbeat is due.
 #include "protocols/edge/live/hub.hpp"
 
+#include <algorithm>
 #include <future>
 #include <mutex>
 #include <utility>
 
 #include "protocols/edge/live/audience.hpp"
 #include "runtime/log/log_thread.hpp"
+#include "runtime/partial/deferred_reads.hpp"
 
 namespace bv::edge {
 
@@ -28,9 +30,12 @@ struct hub::parts {
   audience all{from};
   log_horizon horizon;
   clock::time_point next_look, next_retry, next_heartbeats;
+  std::optional<clock::time_point> head_waits_since;
+  duration retry_delay = runtime::deferred_read_delay;
 
   std::optional<duration> turn();
   void look_around();
+  void limit_wait_of_head();
   void stir(std::shared_ptr<seat> one);
 
   /// Without listeners a commit must not wake it. Last: it uses all the others.
@@ -47,12 +52,18 @@ std::optional<duration> hub::parts::turn() {
   }
   look_around();
   const auto before = all.size();
-  constexpr duration retry_interval = std::chrono::milliseconds{100};
   if (all.has_postponed() && clock::now() >= next_retry) {
     all.retry_postponed();
-    next_retry = clock::now() + retry_interval;
+    retry_delay = std::min(2 * retry_delay, runtime::deferred_read_delay);
+    next_retry = clock::now() + retry_delay;
   }
   if (all.turn(horizon)) thread.wake();
+  limit_wait_of_head();
+  // A page from another node usually takes a round trip. Streams that make no progress are retried less and less often.
+  if (all.take_progress() && all.has_postponed()) {
+    retry_delay = std::chrono::milliseconds{1};
+    next_retry = std::min(next_retry, clock::now() + retry_delay);
+  }
   for (const auto& message : passed_on) all.pass_on(message);
   listeners -= before - all.size();
   if (all.size() == 0) return std::nullopt;
@@ -67,7 +78,17 @@ std::optional<duration> hub::parts::turn() {
     next_heartbeats = now + heartbeat_batch_interval;
   }
   if (all.has_heartbeats()) return duration(next_heartbeats - now);
-  return all.has_postponed() ? retry_interval : duration(next_look - now);
+  if (all.has_postponed()) return std::max(duration(next_retry - now), duration{});
+  return all.is_head_waiting() ? runtime::deferred_read_delay : duration(next_look - now);
+}
+
+void hub::parts::limit_wait_of_head() {
+  constexpr duration wait_max = std::chrono::milliseconds{500};
+  if (!all.is_head_waiting()) return head_waits_since.reset();
+  if (!head_waits_since) head_waits_since = clock::now();
+  if (clock::now() - *head_waits_since < wait_max) return;
+  all.release_head();
+  thread.wake();
 }
 
 /// Finds out how far the logs may be told.

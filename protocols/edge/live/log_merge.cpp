@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "runtime/clock.hpp"
+#include "runtime/partial/deferred_reads.hpp"
 
 namespace bv::edge {
 
@@ -46,14 +47,20 @@ result<void> log_merge::fill(std::uint16_t shard) {
 
 result<std::optional<log_merge::place>> log_merge::next() {
   bool settled = false;
+  result<void> deferred;
   first_ = lanes_.size();
   for (std::uint16_t shard = 0; shard < lanes_.size(); ++shard) {
-    BV_TRY(fill(shard));
+    // The other shards are read too, so that all pages are fetched at once.
+    if (auto filled = fill(shard); runtime::is_deferred(filled))
+      deferred = std::move(filled);
+    else if (!filled)
+      return failure(filled.error());
     const auto& one = lanes_[shard];
     if (!one.ready) continue;
     settled = settled || one.page->at(one.index).offset <= until_.settled.offsets[shard];
     if (first_ == lanes_.size() || one.latest < lanes_[first_].latest) first_ = shard;
   }
+  if (!deferred && !enough_) return failure(deferred.error());
   if (!settled || enough_) return std::nullopt;
   return place{lanes_[first_].page, lanes_[first_].index};
 }

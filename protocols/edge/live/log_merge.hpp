@@ -39,6 +39,7 @@ class log_merge {
     std::size_t index = 0;
   };
   /// The next event that is wanted, the same until it is passed; nothing if there is none up to the horizon.
+  /// After a deferred read, it can be called again.
   result<std::optional<place>> next();
   void pass();
   [[nodiscard]] const log_horizon& until() const { return until_; }

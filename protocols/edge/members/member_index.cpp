@@ -13,6 +13,8 @@ namespace {
 /// A stream that knows less than this is loaded from the rows again, which is cheaper than reading the log.
 constexpr std::uint64_t replayed_events_max = 4096;
 constexpr std::size_t replay_page_size_bytes_max = std::size_t{256} << 10;
+/// A replica sends only the changes that it finds, and each page takes a round trip.
+constexpr std::size_t remote_replay_size_bytes_max = std::size_t{4} << 20;
 
 result<void> check_membership_count(const stream_membership& stream) {
   if (!stream.is_too_large()) return {};
@@ -55,7 +57,8 @@ result<bool> member_index::replay(stream_membership& stream, storage::shard_id s
   bool changed = false;
   auto& known = stream.known.offsets[shard.value];
   for (const auto end = log_.end(shard); known < end;) {
-    BV_ASSIGN(const auto page, log_.read(shard, known, replay_page_size_bytes_max, interests_));
+    const auto size_bytes = log_.holds(shard) ? replay_page_size_bytes_max : remote_replay_size_bytes_max;
+    BV_ASSIGN(const auto page, log_.read(shard, known, size_bytes, interests_));
     for (const auto& event : page.events) {
       BV_ASSIGN(const auto changes, rules_.changes_of(event));
       stream.record(event.entity, event.offset, changes);

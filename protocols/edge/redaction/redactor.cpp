@@ -12,8 +12,8 @@ result<std::optional<bytes>> redactor::redacted(const schema::struct_type& root,
   if (!schema::needs_redaction(root, reader.fields, keys != nullptr)) return std::optional<bytes>();
   schema::redaction rules{reader.fields};
   if (keys) rules.open = [this](std::string_view sealed) { return keys->open(sealed); };
-  if (reader.may_read_source)
-    rules.may_read_source = [&](std::string_view source) { return reader.may_read_source(origin, source); };
+  source_check sources{reader, origin};
+  if (reader.may_read_source) rules.may_read_source = std::ref(sources);
   if (origin.contract && origin.contract->name() == "saga") {
     BV_ASSIGN(const auto run, entity_key::parse(origin.entity));
     const auto event = &root == &origin.contract->event_root() ? message : bytes_view();
@@ -30,7 +30,9 @@ result<std::optional<bytes>> redactor::redacted(const schema::struct_type& root,
       BV_ASSIGN(const auto entity, entity_key::parse(origin.entity));
       return retractions->is_retracted({*origin.contract, entity, *origin.version, key, order}, rule);
     };
-  return schema::redacted(root, message, rules);
+  auto changed = schema::redacted(root, message, rules);
+  BV_TRY(sources.outcome);
+  return changed;
 }
 
 result<void> redactor::redact(const schema::struct_type& root, bytes& message, const message_origin& origin,

@@ -29,7 +29,20 @@ struct message_origin {
 struct visibility {
   schema::visible_fields fields = {};
   /// For `$derivedFrom`; `source` is TYPE/ID. Null: it may read no source.
-  std::function<bool(const message_origin&, std::string_view source)> may_read_source = {};
+  std::function<result<bool>(const message_origin&, std::string_view source)> may_read_source = {};
+};
+
+/// visibility::may_read_source for code that takes only yes or no. Its work must be discarded if `outcome` is an error.
+struct source_check {
+  const visibility& reader;
+  message_origin origin = {};
+  result<void> outcome = {};
+
+  bool operator()(std::string_view source) {
+    const auto allowed = reader.may_read_source(origin, source);
+    if (!allowed) outcome = failure(allowed.error());
+    return allowed.value_or(false);
+  }
 };
 
 /// A saga's events hold its input and its responses as `$secret` Data, whose fields the redactor cannot see.

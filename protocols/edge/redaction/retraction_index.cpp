@@ -15,7 +15,9 @@ retraction_index::retraction_index(std::shared_ptr<const runtime::projection_vie
       interests_(rules_.interests()),
       tails_(log.shard_count()) {}
 
-result<void> retraction_index::read_tail(storage::shard_id shard, shard_tail& tail) const {
+/// It releases the lock while it may wait for another node. A page that is then applied twice has no further effect.
+result<void> retraction_index::read_tail(storage::shard_id shard, shard_tail& tail,
+                                         std::unique_lock<std::mutex>& lock) const {
   constexpr std::size_t page_size_bytes_max = std::size_t{256} << 10U;
   const auto end = log_.end(shard);
   if (tail.known >= end) return {};
@@ -26,15 +28,18 @@ result<void> retraction_index::read_tail(storage::shard_id shard, shard_tail& ta
   }
   BV_ASSIGN(tail.known, table_.position(shard, tail.known, end));
   while (tail.known < end) {
-    BV_ASSIGN(const auto page, log_.read_kept(shard, tail.known, page_size_bytes_max, interests_));
+    const auto after = tail.known;
+    if (!log_.holds(shard)) lock.unlock();
+    BV_ASSIGN(const auto page, log_.read_kept(shard, after, page_size_bytes_max, interests_));
+    if (!lock) lock.lock();
     for (const auto& event : page.events) {
       BV_ASSIGN(const auto rows, rules_.rows_of(event));
       for (const auto& [key, order] : rows) {
         auto& recent = tail.rows[key];
-        recent = {std::max(recent.order, order), event.offset};
+        recent = {std::max(recent.order, order), std::max(recent.offset, event.offset)};
       }
     }
-    tail.known = page.through;
+    tail.known = std::max(tail.known, page.through);
   }
   return {};
 }
@@ -44,8 +49,8 @@ result<std::optional<bytes>> retraction_index::order_at(storage::shard_id shard,
   std::optional<bytes> recent;
   {
     auto& tail = tails_.at(shard.value);
-    const std::lock_guard lock(tail.mutex);
-    BV_TRY(read_tail(shard, tail));
+    std::unique_lock lock(tail.mutex);
+    BV_TRY(read_tail(shard, tail, lock));
     if (const auto found = tail.rows.find(key); found != tail.rows.end()) recent = found->second.order;
   }
   BV_ASSIGN(const auto stored, table_.rows().get(key));

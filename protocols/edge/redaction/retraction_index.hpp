@@ -44,7 +44,8 @@ class retraction_index {
     std::map<bytes, recent_row> rows;  ///< that the table may lack
   };
 
-  [[nodiscard]] result<void> read_tail(storage::shard_id shard, shard_tail& tail) const;
+  [[nodiscard]] result<void> read_tail(storage::shard_id shard, shard_tail& tail,
+                                       std::unique_lock<std::mutex>& lock) const;
   [[nodiscard]] result<std::optional<bytes>> order_at(storage::shard_id shard, const bytes& key) const;
 
   runtime::event_log& log_;

@@ -10,6 +10,7 @@
 #include "protocols/edge/members/member_index.hpp"
 #include "protocols/rpc/follower_call.hpp"
 #include "runtime/log/log_thread.hpp"
+#include "runtime/partial/deferred_reads.hpp"
 
 namespace bv::rpc {
 namespace {
@@ -32,6 +33,7 @@ struct log_follower::parts {
     bool greeted = false, moved = false;               // past events that are not wanted
     bool skips_dropped = false;
     edge::lease place = {};  ///< of the node's streams
+    bool waits = false;      ///< for another node
   };
 
   explicit parts(edge::door& in) : door(in), events(in.log().events) {}
@@ -62,7 +64,9 @@ std::optional<duration> log_follower::parts::turn() {
   if (now.empty()) return std::nullopt;
   bool more = false;
   for (const auto& one : now) more |= feed(*one);
-  return more ? duration::zero() : between_moves;
+  if (more) return duration::zero();
+  return std::ranges::any_of(now, [](const auto& one) { return one->waits; }) ? runtime::deferred_read_delay
+                                                                              : between_moves;
 }
 
 /// A page of each shard that has more. True if there is still something.
@@ -76,20 +80,32 @@ bool log_follower::parts::feed(following& one) {
   };
   if (!one.at) return end(one.at.error());
   if (const auto in_time = door.callers().check_time(one.hearer); !in_time) return end(in_time.error());
-  if (!std::exchange(one.greeted, true)) tell({});
+  const auto postpone_or_end = [&](const error& why) {
+    one.waits = runtime::is_deferred(why);
+    return !one.waits && !edge::is_members_lag(why) && end(why);
+  };
+  if (!one.greeted) {
+    const auto resumed = runtime::without_waiting([&] { return runtime::move_to_current_epoch(events, *one.at); });
+    if (!resumed) return postpone_or_end(resumed.error());
+    one.greeted = true;
+    tell({});
+  }
   const auto refresh = [&](const runtime::log_cursor& needed) {
-    return edge::refresh_membership(door.log().members, one.members.get(), needed);
+    return runtime::without_waiting(
+        [&] { return edge::refresh_membership(door.log().members, one.members.get(), needed); });
   };
   if (one.members) one.members->position = *one.at;
   if (const auto known = one.members ? refresh(ends_of(events)) : result<void>(); !known)
-    return !edge::is_members_lag(known.error()) && end(known.error());
+    return postpone_or_end(known.error());
   bool spoke = false;
   auto delivered = *one.at;
   const auto take = [&](runtime::event_page& page) -> result<void> {
     BV_TRY(refresh(*one.at));
     std::erase_if(page.events, [&](const auto& event) { return !one.wanted.shows(event); });
-    for (auto& event : page.events)
+    for (auto& event : page.events) {
+      const nonblocking_scope scope;
       BV_TRY(door.log().redaction.redact(door.contracts().find(event.entity.type()), event, one.wanted.reader()));
+    }
     delivered = *one.at;
     one.moved = page.events.empty();
     if (one.moved) return {};
@@ -97,14 +113,16 @@ bool log_follower::parts::feed(following& one) {
     tell(std::move(page.events));
     return {};
   };
-  const auto more = read_on(events, *one.at, page_size_bytes_max, one.wanted.interests(), take, one.skips_dropped);
-  if (!more && edge::is_members_lag(more.error())) {
+  const auto read =
+      read_available(events, *one.at, page_size_bytes_max, one.wanted.interests(), take, one.skips_dropped);
+  if (!read && edge::is_members_lag(read.error())) {
     one.at = std::move(delivered);
     return false;
   }
-  if (!more) return end(more.error());
-  if (!spoke && !*more && std::exchange(one.moved, false)) tell({});
-  return *more;
+  if (!read) return end(read.error());
+  one.waits = !read->deferred.empty();
+  if (!spoke && !read->more && std::exchange(one.moved, false)) tell({});
+  return read->more;
 }
 
 log_follower::log_follower(edge::door& in) : parts_(std::make_unique<parts>(in)) {}

@@ -30,40 +30,32 @@ void retention_runner::check_steadiness() {
                      is_steady_ = steady_since_ && now - *steady_since_ >= interval;
                      keys_are_due_ = is_steady_ && now >= next_key_expiry_;
                      if (now >= next_key_expiry_) next_key_expiry_ = now + interval;
-                     begin_holds();
+                     gather_remote_lag();
                    }});
   });
 }
 
 /// A subscription repeats every event after its stored cursor, so runs age only up to the oldest of these events.
 result<void> retention_runner::read_run_limit() {
-  constexpr std::size_t searched_bytes_max = std::size_t{64} << 20;
   runs_expire_until_.reset();
   const auto is_led = [this](const place& one) { return around_.log.led_here(one.shard); };
   if (!run_rule_ || !is_steady_ || std::ranges::none_of(places_, is_led)) return {};
   if (around_.features && !around_.features->speaks(feature::run_expiry)) return {};
   const auto now = around_.time.now();
-  auto oldest = now;
-  std::string laggard;
-  bool is_known = true;
+  auto lag = remote_lag_;
   searched_.resize(around_.handlers.size() * shard_count_);
   auto searched = searched_.begin();
   for (const auto& handler : around_.handlers)
     for (storage::shard_id shard{0}; shard.value < shard_count_; shard = shard.next(), ++searched) {
-      BV_ASSIGN(const auto cursor, around_.store.log->read_cursor(handler->name(), shard));
-      const auto end = around_.log.end(shard);
-      BV_ASSIGN(const auto pending, find_selected(*around_.subscribed_log, shard, std::max(cursor, *searched),
-                                                  {handler->interests()}, searched_bytes_max));
-      *searched = pending.after;
-      is_known = is_known && (pending.at || pending.after >= end);
-      if (pending.at.value_or(now) >= oldest) continue;
-      oldest = *pending.at;
-      laggard = handler->name();
+      if (!is_held_[shard.value]) continue;
+      if (!holds(shard)) return {};
+      BV_TRY(add_subscription_lag(lag, *around_.store.log, *around_.subscribed_log, *handler, shard, *searched));
     }
+  const auto oldest = std::min(now, lag.oldest.value_or(now));
   if (oldest < now - std::max(run_rule_->keep, outage_min))
-    around_.notes({note_level::warning, "finished saga runs are kept, because the subscription '" + laggard +
+    around_.notes({note_level::warning, "finished saga runs are kept, because the subscription '" + lag.laggard +
                                             "' has not handled an event of " + to_rfc3339(oldest)});
-  if (is_known) runs_expire_until_ = oldest - run_rule_->keep;
+  if (lag.is_known) runs_expire_until_ = oldest - run_rule_->keep;
   return {};
 }
 
@@ -75,7 +67,8 @@ void retention_runner::begin_expiry() {
     return expire_keys(moment);
   }
   expiry_.emplace(expiry_pass::environment{around_.store, current.shard, static_cast<std::uint16_t>(shard_count_),
-                                           *around_.run_type, around_.bounds, followers_, current.horizons},
+                                           *around_.run_type, around_.bounds, followers_, current.horizons,
+                                           [this](storage::shard_id shard) { return holds(shard); }},
                   around_.time.now(), around_.wanted.way_back);
   if (current.does == task::run_rows) return list_runs();
   if (current.does == task::run_records) return drop_runs();
@@ -93,6 +86,7 @@ void retention_runner::look_at_runs() {
   step([this] { return expiry_->look(*runs_expire_until_); },
        [this](const retention_step& seen) {
          if (!seen.more) return next();
+         if (const auto needed = expiry_->take_needed_runs(); !needed.empty()) return fetch_runs(needed);
          const auto again = [this] { look_at_runs(); };
          if (!seen.without_state.empty()) {
            const auto all = gather_writes(seen.without_state.size(), between_looks, again);
@@ -108,12 +102,25 @@ void retention_runner::look_at_runs() {
        });
 }
 
+void retention_runner::fetch_runs(const std::set<entity_key>& runs) {
+  const auto all = std::make_shared<gathering>(
+      runs.size(), [this](const result<void>& fetched) { fetched ? look_at_runs() : stumble(fetched.error()); });
+  for (const auto& run : runs)
+    around_.entities.view({.entity = run}, [this, all, run, weak = address()](const result<entity_view>& view) {
+      if (const auto self = caf::actor_cast<caf::actor>(weak))
+        caf::anon_send(self, run_action{[this, all, run, view] {
+                         if (view) expiry_->add_remote_state(run, view->state);
+                         all->done(view.map([](const entity_view&) {}));
+                       }});
+    });
+}
+
 void retention_runner::list_runs() {
   step([this] { return expiry_->list(); },
        [this](const retention_step& seen) {
          if (!seen.more) return next();
          remove_run_rows([this] {
-           expiry_->end_listing();
+           if (holds(places_[at_].shard)) expiry_->end_listing();
            later(between_pages, [this] { list_runs(); });
          });
        });
@@ -141,8 +148,12 @@ void retention_runner::drop_runs() {
 }
 
 void retention_runner::remove_run_rows(std::function<void()> then) {
-  const auto runs = expiry_->runs();
-  if (runs.empty() || around_.run_read_models.empty()) return then();
+  remove_run_rows(expiry_->runs(), around_.run_read_models, std::move(then));
+}
+
+void retention_runner::remove_run_rows(const std::vector<expired_run>& runs, const std::vector<caf::actor>& read_models,
+                                       std::function<void()> then) {
+  if (runs.empty() || read_models.empty()) return then();
   const auto finish = [this,
                        pending = std::make_shared<std::function<void()>>(std::move(then))](const result<void>& done) {
     if (const auto action = std::exchange(*pending, nullptr)) done ? action() : stumble(done.error());
@@ -150,7 +161,7 @@ void retention_runner::remove_run_rows(std::function<void()> then) {
   later(flush_wait_max, [finish] {
     finish(failure(error_kind::timeout, "read_models_behind", "a read model has not removed its rows in time"));
   });
-  const auto all = std::make_shared<gathering>(around_.run_read_models.size(), finish);
+  const auto all = std::make_shared<gathering>(read_models.size(), finish);
   const auto on_removed = [this, all, weak = address()](const result<bool>& changed) {
     if (const auto self = caf::actor_cast<caf::actor>(weak))
       caf::anon_send(self, run_action{[this, all, changed] {
@@ -158,7 +169,7 @@ void retention_runner::remove_run_rows(std::function<void()> then) {
                        all->done(changed.map([](bool) {}));
                      }});
   };
-  for (const auto& runner : around_.run_read_models) caf::anon_send(runner, forget_runs{runs, on_removed});
+  for (const auto& runner : read_models) caf::anon_send(runner, forget_runs{runs, on_removed});
 }
 
 }  // namespace bv::runtime

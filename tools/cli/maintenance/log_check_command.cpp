@@ -36,9 +36,16 @@ void print_log_check(const boost::json::object& report) {
   const auto count = [&](const char* key) { return report.at(key).to_number<std::uint64_t>(); };
   const auto& findings = report.at("findings").as_array();
   for (const auto& finding : findings) fmt::print("{}\n", finding.at("message").as_string().c_str());
-  std::string peers;
-  for (const auto& peer : report.at("peers").as_array())
-    peers.append(peers.empty() ? "" : ", ").append(peer.as_string().c_str());
+  const auto names_in = [](const boost::json::value& nodes) {
+    std::string names;
+    for (const auto& node : nodes.as_array()) names.append(names.empty() ? "" : ", ").append(node.as_string().c_str());
+    return names;
+  };
+  if (const auto* const skipped = report.if_contains("skipped"))
+    for (const auto& entry : skipped->as_array())
+      fmt::print("shard {}: not checked, because this node does not hold it; run the check on one of {}\n",
+                 entry.at("shard").to_number<std::uint64_t>(), names_in(entry.at("holders")));
+  const auto peers = names_in(report.at("peers"));
   fmt::print("{}: read {} batches ({}) in {} shards on node {}; {}\n", findings.empty() ? "ok" : "FAILED",
              count("batches"), size_text(count("size_bytes")), count("shards"), report.at("node").as_string().c_str(),
              peers.empty() ? "no replicas to compare" : "other replicas: " + peers);

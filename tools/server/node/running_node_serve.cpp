@@ -60,7 +60,7 @@ std::vector<std::shared_ptr<const runtime::query_handler>> running_node::parts::
   for (const auto& query : all) catalog.queries.push_back(&query->contract());
   all.push_back(sagas::make_timeline_query(node->inside(), node->events(), std::move(catalog)));
   if (whole.make_scenario_query)
-    all.push_back(whole.make_scenario_query(store, node->events().shard_count(), whole.domains, definitions));
+    all.push_back(whole.make_scenario_query(store, node->events(), node->calls(), whole.domains, definitions));
   return all;
 }
 
@@ -92,8 +92,9 @@ result<void> running_node::parts::open_door() {
   auto with_events = behind.aggregates;
   std::ranges::copy(reserved.contracts(), std::back_inserter(with_events));
   BV_ASSIGN(stored_data, make_stored_data({behind.entities, store, *whole.domains, config.runtime, config.node.data_dir,
-                                           node->events().shard_count(), edge::contract_book(with_events), reserved}));
+                                           node->events(), node->calls(), edge::contract_book(with_events), reserved}));
   behind.stored = stored_data.get();
+  behind.replicas = node->calls();
   behind.recent_spans = &node->tracing();
   behind.members = node->projection_of(runtime::members_projection::table_name);
   if (auto rows = node->projection_of(runtime::retractions_projection::table_name))

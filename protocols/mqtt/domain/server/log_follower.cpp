@@ -1,6 +1,7 @@
 #include "protocols/mqtt/domain/server/log_follower.hpp"
 
 #include "protocols/mqtt/domain/rules/session_store.hpp"
+#include "runtime/partial/deferred_reads.hpp"
 #include "runtime/shard_of.hpp"
 
 namespace bv::mqtt {
@@ -22,6 +23,7 @@ log_follower::log_follower(const server_environment& env, entity_key entity, lis
 
 void log_follower::tick() {
   if (phase_ == phase::idle) load();
+  if (is_deferred_) read();
 }
 
 void log_follower::load() {
@@ -56,6 +58,8 @@ void log_follower::read() {
   read_scheduled_->store(false);
   if (phase_ != phase::replaying && phase_ != phase::following) return;
   const auto more = read_page();
+  is_deferred_ = runtime::is_deferred(more);
+  if (is_deferred_) return;
   if (!more) {
     phase_ = phase::failed;
     return to_.on_failure(more.error());
@@ -67,7 +71,9 @@ void log_follower::read() {
 /// Whether the log has more.
 result<bool> log_follower::read_page() {
   constexpr std::size_t page_bytes = std::size_t{1} << 20U;
-  BV_ASSIGN(const auto page, env_.log.read_kept(shard_, offset_, page_bytes, interests_));
+  BV_ASSIGN(const auto page, runtime::without_waiting([this] {
+              return env_.log.read_kept(shard_, offset_, std::size_t{page_bytes}, interests_);
+            }));
   for (const auto& logged : page.events) {
     if (logged.entity != entity_) continue;
     broker::event event;

@@ -28,7 +28,7 @@ class log_follower {
   /// `env` and `to` must outlive it.
   log_follower(const server_environment& env, entity_key entity, listener& to);
 
-  /// Retries a load that has failed.
+  /// Retries a load that has failed, or a read that needs another node.
   void tick();
 
  private:
@@ -49,6 +49,7 @@ class log_follower {
   const std::shared_ptr<std::atomic<bool>> read_scheduled_ = std::make_shared<std::atomic<bool>>(false);
   std::shared_ptr<void> following_;
   phase phase_ = phase::idle;
+  bool is_deferred_ = false;
   std::uint64_t version_ = 0;
   storage::event_offset offset_;
 };

@@ -4,12 +4,16 @@
 
 #include "base/text/split.hpp"
 #include "runtime/entities/entity.hpp"
+#include "runtime/partial/shard_read.hpp"
 #include "runtime/shard_of.hpp"
 #include "sagas/engine/apps/app_choice.hpp"
 #include "tools/server/node/data_folder/stored_contracts.hpp"
 
 namespace bv::tools {
 namespace {
+
+/// Its version, its state, and whether it is deleted.
+using stored_entity = std::tuple<std::uint64_t, bytes, bool>;
 
 class stored_entities final : public edge::stored_data {
  public:
@@ -25,6 +29,14 @@ class stored_entities final : public edge::stored_data {
         all.push_back(&contract);
       }
     contracts_ = edge::contract_book(std::move(all));
+    read_.emplace(source.log, source.calls, "stored_entity",
+                  [&store = source.store, &bounds = source.bounds, types = switched_off_](
+                      storage::shard_id shard, const entity_key& entity) -> result<stored_entity> {
+                    const auto type = types.find(entity.type());
+                    if (type == types.end()) return failure(runtime::shard_unavailable(shard));
+                    BV_ASSIGN(const auto found, runtime::recover_entity(store, shard, entity, *type->second, bounds));
+                    return stored_entity{found.version, type->second->encode(*found.state), found.deleted};
+                  });
   }
 
   const edge::contract_book& contracts() const override { return contracts_; }
@@ -55,9 +67,15 @@ class stored_entities final : public edge::stored_data {
   bool is_hosted(std::string_view type) const override { return !switched_off_.contains(type); }
 
   void view(runtime::view_request request, runtime::view_handler answer) override {
-    const auto found = switched_off_.find(request.entity.type());
-    if (found == switched_off_.end()) return source_.entities.view(std::move(request), std::move(answer));
-    answer(read(request.entity, *found->second));
+    if (is_hosted(request.entity.type())) return source_.entities.view(std::move(request), std::move(answer));
+    auto respond = [answer = std::move(answer)](const result<stored_entity>& found) {
+      if (!found) return answer(failure(found.error()));
+      const auto& [version, state, deleted] = *found;
+      answer(runtime::entity_view{.version = version, .state = state, .deleted = deleted});
+    };
+    const auto shard = runtime::shard_of(request.entity, source_.log.shard_count());
+    if (source_.log.holds(shard)) return respond((*read_)(shard, request.entity));
+    read_->start(shard, request.entity, std::move(respond));
   }
   void ask(runtime::command_request request, runtime::receipt_handler answer) override {
     source_.entities.ask(std::move(request), std::move(answer));
@@ -71,13 +89,8 @@ class stored_entities final : public edge::stored_data {
     return find_domain_of(is_hosted(type) ? source_.hosted : app_choice_of(source_.hosted).off, type);
   }
 
-  [[nodiscard]] result<runtime::entity_view> read(const entity_key& entity, const runtime::aggregate_type& type) const {
-    BV_ASSIGN(const auto found, runtime::recover_entity(source_.store, runtime::shard_of(entity, source_.shards),
-                                                        entity, type, source_.bounds));
-    return runtime::entity_view{.version = found.version, .state = type.encode(*found.state), .deleted = found.deleted};
-  }
-
   const stored_data_source source_;
+  std::optional<runtime::shard_read<entity_key, stored_entity>> read_;
   std::map<std::string, const runtime::aggregate_type*, std::less<>> switched_off_;
   edge::contract_book contracts_{std::vector<const schema::aggregate_contract*>()};
 };

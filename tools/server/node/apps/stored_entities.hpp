@@ -8,6 +8,11 @@
 #include "storage/store.hpp"
 #include "tools/server/node/apps/reserved_names.hpp"
 
+namespace bv::runtime {
+class event_log;
+class shard_calls;
+}  // namespace bv::runtime
+
 namespace bv::tools {
 
 /// All that it refers to must outlive the result of make_stored_data().
@@ -17,7 +22,8 @@ struct stored_data_source {
   const std::vector<domain>& hosted;
   const runtime::limits& bounds;
   const std::string& data_dir;
-  std::uint16_t shards = 0;
+  const runtime::event_log& log;
+  runtime::shard_calls* calls;  ///< null if the node is alone
   edge::contract_book with_events;
   const reserved_names& reserved;
 };

@@ -13,6 +13,11 @@ namespace bv::storage {
 class store;
 }
 
+namespace bv::runtime {
+class event_log;
+class shard_calls;
+}  // namespace bv::runtime
+
 namespace bv::tools {
 
 struct node_config;
@@ -53,7 +58,8 @@ struct program {
   std::vector<health_check> health_checks = {};     ///< of the loaded domains
   std::shared_ptr<const app_catalog> catalog = {};  ///< null: no applications can be chosen
   /// Makes the query that records a saga as a scenario. Null in a program without the simulator.
-  std::unique_ptr<runtime::query_handler> (*make_scenario_query)(storage::store&, std::uint16_t shards, domain_list,
+  std::unique_ptr<runtime::query_handler> (*make_scenario_query)(storage::store&, const runtime::event_log&,
+                                                                 runtime::shard_calls*, domain_list,
                                                                  const sagas::definitions&) = nullptr;
 };
 

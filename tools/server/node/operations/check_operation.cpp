@@ -70,12 +70,17 @@ class log_check_operation final : public admin::operation {
     BV_ASSIGN(const auto report, node_.check_log(node_name_, options));
     boost::json::array findings;
     for (const auto& finding : report.findings) findings.push_back(log_finding_json(finding, node_name_));
+    boost::json::array skipped;
+    for (const auto& [shard, holders] : report.skipped)
+      skipped.push_back(
+          boost::json::object{{"shard", shard.value}, {"holders", boost::json::array(holders.begin(), holders.end())}});
     return boost::json::object{{"node", node_name_},
                                {"peers", boost::json::array(report.peers.begin(), report.peers.end())},
                                {"shards", report.shards},
                                {"batches", report.batches},
                                {"size_bytes", report.size_bytes},
-                               {"findings", std::move(findings)}};
+                               {"findings", std::move(findings)},
+                               {"skipped", std::move(skipped)}};
   }
 
  private:

@@ -24,6 +24,7 @@ std::optional<timestamp> oldest_event::find() {
 }
 
 void oldest_event::look(storage::shard_id shard, beginning& of) {
+  if (!events_.holds(shard)) return void(of = {});
   const auto bounds = journal_.bounds(shard);
   if (!bounds.sound) return;
   of.before = std::max(of.before, storage::event_offset{bounds.first_offset.value - 1});

@@ -3,6 +3,7 @@
 #include <atomic>
 #include <cstdint>
 #include <functional>
+#include <mutex>
 #include <optional>
 #include <vector>
 
@@ -47,10 +48,16 @@ class log_integrity {
 
   [[nodiscard]] integrity_status status() const;
 
+  /// Held while the shard's files are rewritten or removed: a step of retention must not bring back a removed copy.
+  [[nodiscard]] std::unique_lock<std::mutex> lock_files(storage::shard_id shard) const {
+    return std::unique_lock(shards_[shard.value].files);
+  }
+
  private:
   struct shard_state {
     std::atomic<bool> is_quarantined{false}, is_disputed{false}, is_digest_pending{false};
     std::atomic<std::uint64_t> damaged_index{0};
+    mutable std::mutex files;
   };
   void recheck_damage(storage::shard_id shard);
 

@@ -37,6 +37,7 @@ class committed_log final : public event_log, public commit_listener, public sto
   /// Reads fail while the node is quarantined. Before the first read.
   void watch(const log_integrity& integrity) { integrity_ = &integrity; }
   [[nodiscard]] bool is_quarantined() const { return integrity_ != nullptr && integrity_->is_quarantined(); }
+  [[nodiscard]] const log_integrity& integrity() const { return *integrity_; }
   /// Calls the handlers of follow() for all shards.
   void wake_readers();
 
@@ -81,6 +82,9 @@ class committed_log final : public event_log, public commit_listener, public sto
 
   /// Retention has dropped records up to there.
   void forget(storage::shard_id shard, storage::log_index through) { shards_[shard.value]->recent.forget(through); }
+
+  /// Discards the events of a shard's feed, which may be those of an erased entity.
+  void forget_feed(storage::shard_id shard);
 
   timestamp on_sealed(storage::shard_id shard, timestamp now) override { return stamps_.seal(shard, now); }
   void on_write_failed(storage::shard_id shard) override { stamps_.step_down(shard); }

@@ -83,6 +83,7 @@ void retention_runner::begin_holds() {
     if (const auto read = read_run_limit(); !read)
       around_.notes({note_level::warning, "the expiry of saga runs is stalled: " + describe(read.error())});
     for (auto& one : places_) {
+      const auto lock = around_.log.integrity().lock_files(one.shard);
       if (!is_held_[one.shard.value])
         one.has_entities =
             one.does == task::erasure || (one.does == task::run_rows && !around_.global_run_read_models.empty());
@@ -191,6 +192,7 @@ void retention_runner::step(std::function<result<retention_step>()> work,
                             std::function<void(const retention_step&)> then) {
   in_background([this, work = std::move(work), then = std::move(then)] {
     const auto shard = places_[at_].shard;
+    const auto lock = around_.log.integrity().lock_files(shard);
     const auto done = std::make_shared<const result<retention_step>>(holds(shard) ? work() : retention_step{});
     caf::anon_send(caf::actor_cast<caf::actor>(this), run_action{[this, shard, done, then] {
                      if (!holds(shard)) return next();

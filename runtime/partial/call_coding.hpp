@@ -11,6 +11,7 @@
 #include "base/entity_key.hpp"
 #include "base/result.hpp"
 #include "base/time.hpp"
+#include "runtime/partial/event_coding.hpp"
 #include "storage/coding.hpp"
 
 namespace bv::runtime::call_coding {
@@ -82,7 +83,7 @@ result<T> unpack(bytes_view data) {
   T value{};
   transfer(coder, value);
   if (coder.in.ok && coder.in.rest.empty()) return value;
-  return failure(error_kind::internal, "internal", "another node has sent a malformed request or response");
+  return failure(malformed_message());
 }
 
 }  // namespace bv::runtime::call_coding

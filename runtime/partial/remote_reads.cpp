@@ -20,7 +20,8 @@ error log_pending(storage::shard_id shard) {
 }
 
 bool is_temporary(const result<shared_bytes>& response) {
-  return !response && (response.error().kind == error_kind::unavailable || response.error().kind == error_kind::overloaded);
+  return !response &&
+         (response.error().kind == error_kind::unavailable || response.error().kind == error_kind::overloaded);
 }
 
 /// The response has the events, and then the page's end in eight bytes.
@@ -84,6 +85,7 @@ void serve_log_reads(shard_calls& calls, event_log& log) {
 result<borrowed_page> remote_reads::page(const page_request& request) {
   pending_read read{.key = {}, .position = request.after.value, .end = request.end, .kinds = {}};
   read.kinds = event_kinds::of(request.wanted);
+  read.replaces_previous = request.size_bytes_max > 1;  // a bisection repeats all its earlier reads
   storage::put_varint(read.key, request.passes_dropped ? 1 : 0);
   put_interests(read.key, request.wanted);
   auto message = read.key;
@@ -94,7 +96,8 @@ result<borrowed_page> remote_reads::page(const page_request& request) {
   if (response->size() < sizeof(std::uint64_t)) return failure(malformed_message());
   const auto events_size = response->size() - sizeof(std::uint64_t);
   BV_ASSIGN(auto events, take_events(bytes_view(*response).substr(0, events_size), shard_));
-  const storage::event_offset through{storage::decoder(bytes_view(*response).substr(events_size)).fixed<std::uint64_t>()};
+  const storage::event_offset through{
+      storage::decoder(bytes_view(*response).substr(events_size)).fixed<std::uint64_t>()};
   return borrowed_page{.events = std::move(events), .through = through, .owners = {std::move(response)}};
 }
 
@@ -146,7 +149,7 @@ result<shared_bytes> remote_reads::fetch(std::string_view service, bytes request
       return *known.response;
     }
     // The reader has moved on, so its previous page is not needed any more.
-    if (service == page_service)
+    if (read.replaces_previous)
       std::erase_if(reads_, [&](const pending_read& known) { return known.was_delivered && known.key == read.key; });
     if (reads_.size() == reads_max) {
       rejected_kinds_ = event_kinds::all();
@@ -155,9 +158,10 @@ result<shared_bytes> remote_reads::fetch(std::string_view service, bytes request
     read.number = next_number_++;
     reads_.push_back(read);
   }
-  calls_.call(shard_, service, std::move(request), [weak = weak_from_this(), number = read.number](result<bytes> response) {
-    if (const auto self = weak.lock()) self->on_response(number, std::move(response));
-  });
+  calls_.call(shard_, service, std::move(request),
+              [weak = weak_from_this(), number = read.number](result<bytes> response) {
+                if (const auto self = weak.lock()) self->on_response(number, std::move(response));
+              });
   return failure(log_pending(shard_));
 }
 
@@ -176,7 +180,8 @@ void remote_reads::on_response(std::uint64_t number, result<bytes> response) {
 
 void remote_reads::forget(const bytes& key, std::uint64_t position) {
   const std::lock_guard lock(mutex_);
-  std::erase_if(reads_, [&](const auto& read) { return read.response && read.position == position && read.key == key; });
+  std::erase_if(reads_,
+                [&](const auto& read) { return read.response && read.position == position && read.key == key; });
 }
 
 void remote_reads::expire(std::uint64_t now_ms) {

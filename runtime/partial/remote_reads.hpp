@@ -56,7 +56,7 @@ class remote_reads : public std::enable_shared_from_this<remote_reads> {
     event_kinds kinds;
     std::optional<result<shared_bytes>> response = {};
     std::optional<std::uint64_t> responded_ms = {};  ///< set by the next expire()
-    bool was_delivered = false;
+    bool was_delivered = false, replaces_previous = false;
   };
 
   /// `read.end` is set to that of the call that has the response.

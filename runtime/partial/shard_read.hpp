@@ -72,10 +72,7 @@ class shard_read {
   static result<bytes> serve(const event_log& log, const function& read, storage::shard_id shard, bytes_view data) {
     BV_ASSIGN(const auto request, call_coding::unpack<Request>(data));
     BV_ASSIGN(auto response, read_held(log, read, shard, request));
-    auto packed = call_coding::pack(std::move(response));
-    if (packed.size() <= shard_calls::size_bytes_max) return packed;
-    return failure(error_kind::too_large, "history_too_long",
-                   "the data is too large to be passed on; ask a node that holds shard " + std::to_string(shard.value));
+    return call_coding::pack(std::move(response));
   }
 
   [[nodiscard]] std::future<result<Response>> ask(storage::shard_id shard, const Request& request) const {

@@ -15,6 +15,7 @@
 #include "base/mutation.hpp"
 #include "protocols/connector/delivery/retry_schedule.hpp"
 #include "runtime/partial/deferred_reads.hpp"
+#include "runtime/partial/shard_calls.hpp"
 
 namespace bv::connector {
 namespace {
@@ -83,10 +84,9 @@ void lane::read(timestamp now) {
     const auto until = end_ ? end_->offsets[shard.value].value : UINT64_MAX;
     // The end can be before the cursor, if another node has delivered events that this one does not have yet.
     if (offset.value >= std::min(until, source_->log().end(shard).value)) continue;
-    if (!shard_reads_at_.empty() && now < shard_reads_at_[shard.value]) continue;
     auto page = runtime::without_waiting([&] { return source_->page(shard, offset, accepts_); });
     if (runtime::is_deferred(page)) {
-      defer(shard, page.error(), now);
+      defer(shard, now);
       continue;
     }
     if (!page) {
@@ -94,6 +94,7 @@ void lane::read(timestamp now) {
       reads_at_ = now + delay_after_trouble;
       return;
     }
+    deferred_since_.erase(shard);
     offset.value = std::min((*page)->through, until);
     add_page(shard, *std::move(page), until);
     ++pages;
@@ -102,12 +103,13 @@ void lane::read(timestamp now) {
   if (!has_room()) has_more_ = false;
 }
 
-/// The other shards continue.
-void lane::defer(storage::shard_id shard, const error& why, timestamp now) {
-  if (runtime::is_pending(why)) return void(repeats_at_ = now + runtime::deferred_read_delay);
-  findings_->trouble = why;
-  shard_reads_at_.resize(pages_.size());
-  shard_reads_at_[shard.value] = now + delay_after_trouble;
+/// The other shards continue. A fetch that fails is repeated, so only the time shows that a shard is unavailable.
+void lane::defer(storage::shard_id shard, timestamp now) {
+  repeats_at_ = now + runtime::deferred_read_delay;
+  auto& since = deferred_since_.try_emplace(shard, now).first->second;
+  if (now - since < delay_after_trouble) return;
+  since = now;
+  findings_->trouble = runtime::shard_unavailable(shard);
 }
 
 void lane::add_page(storage::shard_id shard, std::unique_ptr<message_page> page, std::uint64_t until) {
@@ -330,8 +332,6 @@ std::optional<timestamp> lane::wakes_at(timestamp now) const {
   if (has_more_) return now;
   auto first = reads_at_ > now ? std::optional(reads_at_) : std::nullopt;
   if (repeats_at_ > now) keep_earliest(first, repeats_at_);
-  for (const auto at : shard_reads_at_)
-    if (at > now) keep_earliest(first, at);
   for (const auto& [name, entity] : held_)
     if (entity.stored.next_at > now) keep_earliest(first, entity.stored.next_at);
   return first;

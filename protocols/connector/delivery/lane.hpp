@@ -85,7 +85,7 @@ class lane {
 
   [[nodiscard]] bool has_room() const;
   [[nodiscard]] runtime::log_cursor cursor_before(bool (*holds)(const lane_message&)) const;
-  void defer(storage::shard_id shard, const error& why, timestamp now);
+  void defer(storage::shard_id shard, timestamp now);
   void add_page(storage::shard_id shard, std::unique_ptr<message_page> page, std::uint64_t until);
   bool enqueue(lane_message& entry);
   void settle(lane_message& entry);
@@ -101,10 +101,10 @@ class lane {
   runtime::log_cursor read_;
   std::optional<runtime::log_cursor> end_;
   std::uint16_t next_shard_ = 0;
-  timestamp reads_at_;                     ///< after trouble
-  std::vector<timestamp> shard_reads_at_;  ///< after a shard was unavailable; empty until one is
-  timestamp repeats_at_;                   ///< for a read that is pending
-  bool has_more_ = false;                  ///< it stopped reading only to let others work
+  timestamp reads_at_;  ///< after trouble
+  std::map<storage::shard_id, timestamp> deferred_since_;
+  timestamp repeats_at_;   ///< for a read that is pending
+  bool has_more_ = false;  ///< it stopped reading only to let others work
   bool rewind_due_ = false;
 
   std::vector<std::deque<std::unique_ptr<message_page>>> pages_;  ///< by shard; each has an unsettled message

@@ -29,7 +29,7 @@ constexpr duration stalled_after = std::chrono::seconds{30};
 constexpr duration recovered_after = std::chrono::seconds{5};
 /// Longer than a lane waits before it repeats a failed read.
 constexpr duration trouble_lasts = std::chrono::seconds{12};
-constexpr duration worker_retry_delay = std::chrono::seconds{1};
+constexpr duration worker_retry_delay = std::chrono::seconds{1}, pending_retry_delay = std::chrono::milliseconds{10};
 /// A new leader may not have all events yet that its predecessor has written to a database.
 constexpr duration replication_wait_max = std::chrono::seconds{5};
 constexpr duration replication_check_interval = std::chrono::milliseconds{100};
@@ -98,7 +98,7 @@ void outgoing_connector::adopt(const model::state& state, timestamp now) {
       {.limits = declared_.limits, .dead_letters_max = dead_letters_max, .tracks_epoch = true, .seed = random_.next()});
   if (!worker) {
     note_trouble(worker.error(), now);
-    return link_.refresh(runtime::is_pending(worker.error()) ? runtime::deferred_read_delay : worker_retry_delay);
+    return link_.refresh(runtime::is_pending(worker.error()) ? pending_retry_delay : worker_retry_delay);
   }
   worker_ = *std::move(worker);
   warn_of_changed_start(state);

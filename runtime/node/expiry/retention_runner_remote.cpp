@@ -97,7 +97,7 @@ void retention_runner::find_remote_deletions(storage::event_offset after, bool h
     if (!found && page.through > after) around_.store.log->write_cursor(scrubbed_cursor, shard, page.through);
     if (page.more) return later(between_pages, [this, page, found] { find_remote_deletions(page.through, found); });
     if (found) {
-      around_.log.forget(shard, storage::log_index{~std::uint64_t{0}});
+      around_.log.forget_feed(shard);
       remote_deletions_.emplace_back(shard, page.through);
     }
     next();

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "base/assert.hpp"
+#include "base/threads/nonblocking.hpp"
 #include "runtime/node/committed_log.hpp"
 #include "runtime/order/growth_followers.hpp"
 #include "runtime/order/stored_stamps.hpp"
@@ -22,7 +23,8 @@ constexpr std::uint64_t between_stores_ms = 1'000;
 }  // namespace
 
 struct committed_log::fed_shard {
-  fed_shard(storage::shard_id shard, std::size_t size_bytes_max, std::uint64_t seed) : tail(shard, size_bytes_max, seed) {}
+  fed_shard(storage::shard_id shard, std::size_t size_bytes_max, std::uint64_t seed)
+      : tail(shard, size_bytes_max, seed) {}
 
   feed_tail tail;
   std::shared_ptr<remote_reads> remote;
@@ -98,7 +100,8 @@ void committed_log::add_part(std::uint64_t epoch, frames::feed_part part) {
   shard_holdings::raise(observed_epoch_, epoch);
   if (moves) {
     const storage::event_offset first{part.after + 1}, last{part.through};
-    if (!part.skips) state.kinds.learn({.index = {}, .first_offset = first, .last_offset = last, .data = {}, .kinds = kinds});
+    if (!part.skips)
+      state.kinds.learn({.index = {}, .first_offset = first, .last_offset = last, .data = {}, .kinds = kinds});
     state.fed->tail.add(std::move(part));
     state.committed = last.value;
   }
@@ -112,6 +115,8 @@ void committed_log::add_part(std::uint64_t epoch, frames::feed_part part) {
 std::shared_ptr<const feed_filter> committed_log::filter_of(storage::shard_id shard) const {
   return shards_[shard.value]->fed->tail.filter();
 }
+
+void committed_log::forget_feed(storage::shard_id shard) { shards_[shard.value]->fed->tail.clear(); }
 
 bool committed_log::has_position(storage::shard_id shard) const { return shards_[shard.value]->fed->has_position; }
 
@@ -139,7 +144,9 @@ result<borrowed_page> committed_log::borrow_fed(storage::shard_id shard, storage
   after = std::max(after, std::min(last, state.kinds.skip(after, event_kinds::of(of.wanted)).after));
   borrowed_page page{.events = {}, .through = after};
   if (after < last) {
-    auto recent = state.fed->tail.read(after, last, size_bytes_max, of.wanted, calls_->may_wait());
+    // Readers that serve many clients on one thread read in a nonblocking_scope.
+    const bool is_prompt = calls_->may_wait() || !may_block();
+    auto recent = state.fed->tail.read(after, last, size_bytes_max, of.wanted, is_prompt);
     BV_ASSIGN(page, recent ? *std::move(recent)
                            : state.fed->remote->page({after, last, size_bytes_max, of.wanted, of.passes_dropped}));
   }

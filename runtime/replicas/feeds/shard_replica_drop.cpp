@@ -37,6 +37,7 @@ void shard_replica::continue_drop() {
   if (reading_ || looking_ || served_->reads_store() || !around_.store.log->quiet(shard_)) return;
   waits_to_drop_ = false;
   around_.host.in_background([this, &store = around_.store, &host = around_.host, shard = shard_] {
+    const auto lock = around_.integrity.lock_files(shard);
     // In this order, because the derived store is rebuilt from the log if a crash comes in between.
     auto dropped = store.derived->drop_shard(shard).and_then([&] { return store.log->drop_shard(shard); });
     host.post([this, dropped = std::move(dropped)] {

@@ -35,6 +35,8 @@ runtime_sources = files(
   'order/stamp_bound.cpp', 'order/stored_stamps.cpp',
   'progress/dormant_cursors.cpp', 'read_models/consistent_query.cpp', 'read_models/control.cpp', 'read_models/projection_runner.cpp',
   'read_models/members_projection.cpp', 'read_models/membership_periods.cpp', 'read_models/retractions_projection.cpp',
+  'shard_rows/fetched_rows.cpp', 'shard_rows/gathered_view.cpp', 'shard_rows/row_request.cpp',
+  'shard_rows/row_service.cpp', 'shard_rows/served_shards.cpp', 'shard_rows/table_shards.cpp', 'shard_rows/tagged_rows.cpp',
   'read_models/page_rows.cpp', 'read_models/row_buffer.cpp',
   'read_models/projection_track.cpp', 'read_models/resumptions.cpp', 'read_models/stamp_merge.cpp',
   'replicas/cluster_survey.cpp', 'replicas/delayed_actions.cpp', 'replicas/facts_watch.cpp',

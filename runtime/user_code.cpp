@@ -8,6 +8,8 @@
 #include <thread>
 #include <utility>
 
+#include "base/threads/remote_rows.hpp"
+
 namespace bv::runtime {
 namespace {
 
@@ -75,6 +77,8 @@ error user_code_scope::exception_error() const {
   error failed{error_kind::internal, "handler_failed", name() + " threw an exception"};
   try {
     throw;
+  } catch (const row_read_failed& thrown) {
+    return thrown.why;
   } catch (const std::exception& thrown) {
     failed.context = thrown.what();
   } catch (...) {

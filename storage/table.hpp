@@ -48,6 +48,8 @@ class table {
   /// last before `until`. `visit` returns false to stop.
   virtual result<void> scan(bytes_view from, bytes_view until, bool reverse,
                             const std::function<bool(bytes_view key, bytes_view value)>& visit) const = 0;
+  /// Starts to free the disk space of the removed rows, also after the table was dropped. May wait for the disk.
+  virtual result<void> reclaim_space() { return {}; }
 };
 
 /// What a table may be called: 1 to 100 of [a-z0-9_.-]. Error `bad_table_name`.

@@ -155,6 +155,23 @@ class view {
     return *this;
   }
 
+  /// Stores each row only on the replicas of the shard whose events write it. Queries still see all rows. An event may
+  /// use only the rows of its own entity, so each key must contain that entity's ID; otherwise the read model stops.
+  view& per_shard() {
+    per_shard_.emplace();
+    return *this;
+  }
+
+  /// The same if each key is the ID of an entity of this type, or starts with it as in `join_key({id, …})`. A read of
+  /// such a key or prefix then asks only one node.
+  template <class Contract>
+  view& per_shard() {
+    per_shard_.emplace().owner_of = [type = Contract::reflection().name()](bytes_view key) {
+      return runtime::owner_in_key(key, 1, type);
+    };
+    return *this;
+  }
+
   /// Declares that the handlers remove an entity's rows on its `$Bv.deletes` event, and accept that its earlier events
   /// may be missing. Without the declaration, the log keeps the events of the deleted entities that this view follows.
   view& handles_deletion() {
@@ -210,6 +227,7 @@ class view {
   std::string name_;
   revision revision_;
   runtime::event_order order_ = runtime::event_order::causal;
+  std::optional<runtime::per_shard_rows> per_shard_;
   bool caches_rows_ = true, handles_deletion_ = false, mergeable_ = false;
   std::vector<std::pair<runtime::event_interest, noting>> handlers_;
   std::vector<std::pair<std::string, result<void> (*)(rows&, const happened<json_text>&)>> handlers_by_name_;

@@ -53,7 +53,7 @@ result<std::vector<index_entry>> read_index(const runtime::projection_view& view
   if (after && !range.descending) from = std::max(from, range.prefix + *after + '\0');
   std::vector<index_entry> found;
   if (from >= until) return found;
-  BV_TRY(view.scan(from, until, range.descending, [&](bytes_view key, bytes_view value) {
+  BV_TRY(view.scan_first(from, until, range.descending, count_max, [&](bytes_view key, bytes_view value) {
     if (found.size() == count_max) return false;
     found.push_back({bytes(key.substr(range.prefix.size())), bytes(value)});
     return found.size() < count_max;

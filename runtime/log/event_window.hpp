@@ -4,6 +4,7 @@
 #include <deque>
 #include <functional>
 
+#include "base/threads/remote_rows.hpp"
 #include "runtime/log/subscription.hpp"
 
 namespace bv::runtime {
@@ -18,7 +19,8 @@ class event_window {
   struct entry {
     logged_event event;
     bool given = false, done = false;
-    duration pause{};  ///< after its last failure
+    duration pause{};                           ///< after its last failure
+    std::shared_ptr<remote_rows> fetched = {};  ///< set while its handler lacks rows of another node
   };
   /// One event that was given, and in which lead of the shard.
   struct place {

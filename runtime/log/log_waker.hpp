@@ -27,9 +27,11 @@ namespace bv::runtime {
 /// A shard is marked before the turn that its growth causes, so a follower may leave unmarked shards for a later turn.
 class log_waker {
  public:
-  /// `action` runs on `follower`; the first time at once, without growth. `progress` is told of all growth.
+  /// `action` runs on `follower`; the first time at once, without growth. `progress` is told of all growth,
+  /// except that of a shard for which `ignores` returns true.
   log_waker(event_log& log, caf::actor follower, std::span<const event_interest> wanted, duration rest,
-            std::function<void()> action, std::shared_ptr<reader_progress> progress = {})
+            std::function<void()> action, std::shared_ptr<reader_progress> progress = {},
+            std::function<bool(storage::shard_id)> ignores = {})
       : state_(std::make_shared<state>()) {
     state_->follower = std::move(follower);
     state_->action = std::move(action);
@@ -40,7 +42,9 @@ class log_waker {
     for (auto& mark : state_->marks) mark = true;
     state_->checkpoint_interval = checkpoint_interval(log.shard_count());
     state_->checkpoint_shift = state_->checkpoint_interval / log.shard_count();
+    state_->ignores = std::move(ignores);
     following_ = log.follow([state = state_, &log](storage::shard_id shard, const event_kinds& grown) {
+      if (state->ignores && state->ignores(shard)) return;
       const auto end = log.end(shard);
       if (grown.may_share(state->wanted))
         state->progress->add_wanted(shard, end);
@@ -95,6 +99,7 @@ class log_waker {
   struct state {
     caf::actor follower;
     std::function<void()> action;
+    std::function<bool(storage::shard_id)> ignores;
     event_kinds wanted;
     duration rest;
     std::shared_ptr<reader_progress> progress;

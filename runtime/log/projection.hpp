@@ -63,7 +63,12 @@ class projection_rows {
   };
   /// The row as put_decoded() stored it.
   [[nodiscard]] virtual kept_row find_decoded(bytes_view /*key*/) const { return {}; }
+
+  /// For a sum in a per-shard read model. With this at the end of the key, each shard has its own row, and a query adds
+  /// them up. It is empty, or `shard_suffix_mark` and two bytes.
+  [[nodiscard]] virtual bytes_view shard_suffix() const { return {}; }
 };
+inline constexpr char shard_suffix_mark = '\xff';
 
 /// The order in which a read model needs its events.
 enum class event_order : std::uint8_t {
@@ -86,6 +91,33 @@ class remote_page {
 
 class projection_view;
 
+/// The entity whose events write a row.
+struct row_owner {
+  std::string entity;  ///< TYPE/ID
+  /// All keys that start with so many bytes of this key have the same owner. 0: no other key is known to.
+  std::size_t prefix_size = 0;
+};
+
+/// For keys whose parts are separated by slashes: the entity whose ID is the part at `index`, counted from 0.
+std::optional<row_owner> owner_in_key(bytes_view key, std::size_t index, std::string_view type);
+
+/// projection_view::get() of this, followed by a key, returns per_shard_rows::compute() of that key.
+inline constexpr bytes_view computed_key_prefix("\0=", 2);
+
+/// Declares that a row is read and written only by the events of one shard. Only the replicas of that shard then store it.
+/// Events are applied in the order of each shard's log. Each function may be null, and is called on any thread.
+struct per_shard_rows {
+  /// Also gets the start of a range. Without an owner, all shards are asked.
+  std::function<std::optional<row_owner>(bytes_view key)> owner_of = {};
+  /// For an index entry: the key of the row that queries read next, or empty. See projection_view::expect().
+  std::function<bytes(bytes_view key, bytes_view value)> linked_key = {};
+  /// Runs many reads on one replica. They must concern only the owner of `key`. See `computed_key_prefix`.
+  std::function<result<bytes>(bytes_view key, const projection_view& view)> compute = {};
+  /// Every node checks that no event uses a row of another shard. Without it only the simulator does, and a node that
+  /// stores all shards keeps the table that it has.
+  bool is_checked = true;
+};
+
 /// Events that retention and erasure must keep, for a reader whose position is stored in an entity.
 struct retention_hold {
   event_selection events;
@@ -104,6 +136,8 @@ class projection {
   virtual std::uint32_t revision() const = 0;
   virtual std::vector<event_interest> interests() const = 0;
   virtual event_order order() const { return event_order::causal; }
+  /// Nothing for a global read model, which is complete on every node.
+  virtual std::optional<per_shard_rows> per_shard() const { return std::nullopt; }
   /// True if the rows are right although retention has dropped any of the events that its rules allow it to drop. The
   /// read model is then given the remaining events, and its types may have retention rules.
   virtual bool tolerates_retention() const { return false; }
@@ -172,12 +206,16 @@ struct projection_status {
   std::optional<failed_event> stopped_at = {};
   event_order order = event_order::causal;
   bool remote = false;
+  bool per_shard = false;
 };
 
 /// Error `view_stopped` if an event has stopped the read model. It omits the cause, which may be another tenant's data.
 result<void> check_running(const projection_status& status);
 
 /// The served table of a projection; follows a rebuild's switch-over. Threads: any.
+///
+/// A per-shard read model reads some rows from other nodes (base/threads/remote_rows.hpp). If it cannot, the read fails
+/// with an error of kind `unavailable`; it never leaves rows out.
 class projection_view {
  public:
   virtual ~projection_view() = default;
@@ -185,6 +223,15 @@ class projection_view {
   /// As storage::table::scan.
   virtual result<void> scan(bytes_view from, bytes_view until, bool reverse,
                             const std::function<bool(bytes_view key, bytes_view value)>& visit) const = 0;
+  /// As scan(), for a visitor that will stop after about `count` rows.
+  virtual result<void> scan_first(bytes_view from, bytes_view until, bool reverse, std::size_t /*count*/,
+                                  const std::function<bool(bytes_view key, bytes_view value)>& visit) const {
+    return scan(from, until, reverse, visit);
+  }
+  /// Whether some rows are on other nodes.
+  [[nodiscard]] virtual bool is_partial() const { return false; }
+  /// Announces a get(). The remote rows whose keys have the same first byte are then fetched together.
+  virtual void expect(bytes_view /*key*/) const {}
   virtual projection_status status() const = 0;
   /// Calls `done` once the table has all events that are on this node now. Only a remote read model waits here:
   /// gateway::when_current() covers the others. Errors: `read_models_behind`, `overloaded`, `projection_not_ready`.

@@ -12,6 +12,17 @@ error not_ready(const std::string& name) {
 
 }  // namespace
 
+std::optional<row_owner> owner_in_key(bytes_view key, std::size_t index, std::string_view type) {
+  std::size_t start = 0;
+  for (; index > 0; --index) {
+    start = key.find('/', start);
+    if (start++ == bytes_view::npos) return std::nullopt;
+  }
+  const auto end = key.find('/', start);
+  return row_owner{std::string(type).append("/").append(key.substr(start, end - start)),
+                   end == bytes_view::npos ? 0 : end + 1};
+}
+
 std::string to_text(const event_position& position) {
   return "shard " + std::to_string(position.shard.value) + ", offset " + std::to_string(position.offset.value);
 }
@@ -25,22 +36,49 @@ result<void> check_running(const projection_status& status) {
                      "returns the rows before that event");
 }
 
-result<std::shared_ptr<storage::table>> served_projection::table() const {
+result<std::shared_ptr<storage::table>> served_projection::table(std::shared_ptr<const row_source>& source) const {
   std::lock_guard lock(mutex_);
+  source = source_;
   if (withdrawn_) return failure(*withdrawn_);
   if (table_) return table_;
   return failure(not_ready(name_));
 }
 
 result<std::optional<bytes>> served_projection::get(bytes_view key) const {
-  BV_ASSIGN(const auto rows, table());
-  return rows->get(key);
+  std::shared_ptr<const row_source> source;
+  BV_ASSIGN(const auto rows, table(source));
+  return source ? source->get(key) : rows->get(key);
 }
 
 result<void> served_projection::scan(bytes_view from, bytes_view until, bool reverse,
                                      const std::function<bool(bytes_view, bytes_view)>& visit) const {
-  BV_ASSIGN(const auto rows, table());
-  return rows->scan(from, until, reverse, visit);
+  return scan_first(from, until, reverse, 0, visit);
+}
+
+result<void> served_projection::scan_first(bytes_view from, bytes_view until, bool reverse, std::size_t count,
+                                           const std::function<bool(bytes_view, bytes_view)>& visit) const {
+  std::shared_ptr<const row_source> source;
+  BV_ASSIGN(const auto rows, table(source));
+  return source ? source->scan(from, until, reverse, count, visit) : rows->scan(from, until, reverse, visit);
+}
+
+std::shared_ptr<const row_source> served_projection::source() const {
+  const std::lock_guard lock(mutex_);
+  return source_;
+}
+
+bool served_projection::is_partial() const {
+  const auto rows = source();
+  return rows && rows->is_partial();
+}
+
+void served_projection::expect(bytes_view key) const {
+  if (const auto rows = source()) rows->expect(bytes(key));
+}
+
+std::uint32_t served_projection::revision() const {
+  const std::lock_guard lock(mutex_);
+  return progress_.revision;
 }
 
 projection_status served_projection::status() const {
@@ -53,7 +91,8 @@ projection_status served_projection::status() const {
           .failed = progress_.failed,
           .stopped_at = progress_.stopped_at,
           .order = progress_.order,
-          .remote = remote_};
+          .remote = remote_,
+          .per_shard = progress_.per_shard};
 }
 
 bool served_projection::is_current() const {
@@ -63,7 +102,10 @@ bool served_projection::is_current() const {
 }
 
 void served_projection::when_caught_up(const std::function<void(result<void>)>& done) const {
-  if (!remote_) return done({});
+  remote_ ? when_level(done) : done({});
+}
+
+void served_projection::when_level(const std::function<void(result<void>)>& done) const {
   std::unique_lock lock(mutex_);
   const auto runner = runner_;
   lock.unlock();
@@ -75,10 +117,11 @@ void served_projection::connect(catch_up runner) {
   runner_ = std::move(runner);
 }
 
-void served_projection::serve(std::shared_ptr<storage::table> table) {
+void served_projection::serve(std::shared_ptr<storage::table> table, std::shared_ptr<const row_source> source) {
   ++tables_served_;
   std::lock_guard lock(mutex_);
   table_ = std::move(table);
+  source_ = std::move(source);
 }
 
 void served_projection::withdraw(const error& why) {

@@ -16,6 +16,20 @@ namespace bv::runtime {
 class served_projection;
 using read_model_list = std::shared_ptr<const std::vector<const served_projection*>>;
 
+/// Stands in front of a table that has only the rows of some shards. As projection_view.
+class row_source {
+ public:
+  using row_visitor = std::function<bool(bytes_view key, bytes_view value)>;
+
+  virtual ~row_source() = default;
+  virtual result<std::optional<bytes>> get(bytes_view key) const = 0;
+  /// `count_expected` 0: not known.
+  virtual result<void> scan(bytes_view from, bytes_view until, bool reverse, std::size_t count_expected,
+                            const row_visitor& visit) const = 0;
+  virtual void expect(bytes key) const = 0;
+  [[nodiscard]] virtual bool is_partial() const = 0;
+};
+
 /// The served side of a projection, shared by its runner and the readers. Threads: any.
 class served_projection final : public projection_view {
  public:
@@ -28,6 +42,8 @@ class served_projection final : public projection_view {
     event_order order = event_order::causal;
     /// The table is open, and the log is its only source.
     bool follows_log = false;
+    bool per_shard = false;
+    std::uint32_t revision = 0;  ///< that has computed the served table
   };
 
   using catch_up = std::function<void(const std::function<void(result<void>)>& done)>;
@@ -39,8 +55,17 @@ class served_projection final : public projection_view {
   result<std::optional<bytes>> get(bytes_view key) const override;
   result<void> scan(bytes_view from, bytes_view until, bool reverse,
                     const std::function<bool(bytes_view, bytes_view)>& visit) const override;
+  result<void> scan_first(bytes_view from, bytes_view until, bool reverse, std::size_t count,
+                          const std::function<bool(bytes_view, bytes_view)>& visit) const override;
+  [[nodiscard]] bool is_partial() const override;
+  void expect(bytes_view key) const override;
   projection_status status() const override;
   void when_caught_up(const std::function<void(result<void>)>& done) const override;
+  /// As when_caught_up(), but waits for any read model.
+  void when_level(const std::function<void(result<void>)>& done) const;
+  /// Null unless the table is tagged.
+  [[nodiscard]] std::shared_ptr<const row_source> source() const;
+  [[nodiscard]] std::uint32_t revision() const;
 
   /// As gateway::when_current(), for some read models of this one's node.
   void when_current(read_model_list models, std::function<void(result<void>)> done) const {
@@ -53,15 +78,16 @@ class served_projection final : public projection_view {
   /// Of the served table; its runner updates them.
   [[nodiscard]] const std::shared_ptr<reader_progress>& positions() const { return positions_; }
 
-  /// How when_caught_up() reaches the runner of a remote read model; null after the runner has ended.
+  /// How when_level() reaches the runner; null after the runner has ended.
   void connect(catch_up runner);
-  void serve(std::shared_ptr<storage::table> table);
+  void serve(std::shared_ptr<storage::table> table, std::shared_ptr<const row_source> source = {});
   void publish(progress made);
   /// All reads fail with `why` from now on.
   void withdraw(const error& why);
 
  private:
-  result<std::shared_ptr<storage::table>> table() const;
+  /// Also sets `source`.
+  result<std::shared_ptr<storage::table>> table(std::shared_ptr<const row_source>& source) const;
 
   const std::string name_;
   const event_log& log_;
@@ -72,6 +98,7 @@ class served_projection final : public projection_view {
   mutable std::mutex mutex_;
   catch_up runner_;
   std::shared_ptr<storage::table> table_;
+  std::shared_ptr<const row_source> source_;
   progress progress_;
   std::optional<error> withdrawn_;
 };

@@ -27,7 +27,8 @@ struct follow_rules {
 
 /// What a node offers to a handler that looks into read models or collects events before it acts.
 struct handler_host {
-  /// The served table of a read model; null if there is none of that name.
+  /// The served table of a read model; null if there is none of that name. If handle() reads a row of another
+  /// node, the read fails. The handler must pass that error to `done`, and gets the event again once the row is here.
   std::function<std::shared_ptr<const projection_view>(std::string_view name)> find_view;
   /// Runs an action after a delay, never concurrently with begin(), handle() or another action. The action is dropped
   /// if the node stops first. Threads: any.

@@ -168,18 +168,35 @@ void subscription_runner::hand_over(event_window::entry& what, const event_windo
       caf::anon_send(self, run_action{[this, at, outcome = std::move(outcome)] { on_done(at, outcome); }});
   };
   if (what.event.upcast_fault) return handler_->handle_unconverted(what.event, entities_, done);
+  const remote_row_scope reads(what.fetched, false);
   handler_->handle(what.event, entities_, std::move(done));
+  if (!reads.is_pending()) what.fetched.reset();
 }
 
 void subscription_runner::on_done(const event_window::place& at, const result<void>& outcome) {
   auto& of = shards_[at.shard.value];
   auto* const what = of.events.find(at);
   if (!what) return;
+  if (!outcome && what->fetched) return fetch_rows(*what->fetched, at);
   if (!outcome && !mutated("subscription-drops-failed-event")) return try_later(*what, at, outcome.error());
   what->done = true;
   of.events.advance();
   store_cursor(of);
   step(of);
+}
+
+void subscription_runner::fetch_rows(remote_rows& rows, const event_window::place& at) {
+  rows.fetch([this, weak = address(), at](result<void> outcome) {
+    const auto self = caf::actor_cast<caf::actor>(weak);
+    if (!self) return;
+    caf::anon_send(self, run_action{[this, at, outcome = std::move(outcome)] {
+                     auto* const what = shards_[at.shard.value].events.find(at);
+                     if (!what) return;
+                     if (outcome) return hand_over(*what, at);
+                     what->fetched.reset();
+                     try_later(*what, at, outcome.error());
+                   }});
+  });
 }
 
 void subscription_runner::try_later(event_window::entry& what, const event_window::place& at, const error& why) {

@@ -69,6 +69,7 @@ class subscription_runner final : public yielding_actor {
   void add_page(followed_shard& of, event_page page);
   void hand_over(event_window::entry& what, const event_window::place& at);
   void on_done(const event_window::place& at, const result<void>& outcome);
+  void fetch_rows(remote_rows& rows, const event_window::place& at);
   void try_later(event_window::entry& what, const event_window::place& at, const error& why);
   void store_cursor(followed_shard& of);
   void store_cursor(followed_shard& shard, storage::event_offset cursor);

@@ -288,7 +288,8 @@ result<void> node::parts::spawn_followers() {
         rules->name(), system.spawn<projection_runner>(
                            rules, known.by_name.at(rules->name()),
                            projection_runner::environment{options.bounds, *store.tables, upcast_log, log.stamps(),
-                                                          close, options.notes, *flight, options.pending.get()}));
+                                                          close, options.notes, *flight, options.pending.get(),
+                                                          calls.get(), who ? &*who : nullptr}));
   const handler_host host{[this](std::string_view name) -> std::shared_ptr<const projection_view> {
     const auto found = known.by_name.find(name);
     return found == known.by_name.end() ? nullptr : found->second;
@@ -309,6 +310,7 @@ result<void> node::parts::spawn_followers() {
     if (rules->holds_events()) holders.push_back({rules, known.by_name.at(rules->name())});
     if (!wanted(rules->interests(), storage::expiring_type)) continue;
     run_read_models.push_back(projection_runners.at(rules->name()));
+    if (rules->per_shard()) continue;
     global_run_read_models.push_back(run_read_models.back());
     global_run_views.push_back(known.by_name.at(rules->name()).get());
   }

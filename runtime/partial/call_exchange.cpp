@@ -30,8 +30,10 @@ node_id call_exchange::source_of(storage::shard_id shard) const {
 }
 
 node_id call_exchange::next_replica(const open_call& call) const {
-  if (call.attempts == 0 || around_.holdings[call.shard].held) return source_of(call.shard);
-  const auto replicas = around_.replicas_of(call.shard);
+  if (call.attempts == 0) return source_of(call.shard);
+  auto replicas = around_.replicas_of(call.shard);
+  if (around_.holdings[call.shard].held && std::ranges::count(replicas, around_.self) == 0)
+    replicas.push_back(around_.self);
   if (replicas.empty()) return {};
   const auto previous = std::ranges::find(replicas, call.asked);
   return previous == replicas.end() || previous + 1 == replicas.end() ? replicas.front() : *(previous + 1);
@@ -150,8 +152,12 @@ void call_exchange::reply(node_id to, storage::shard_id shard, std::uint64_t num
     frame.response = *std::move(outcome);
   } else {
     auto& why = outcome.error();
-    frame.failure = {std::string(to_string(why.kind)), std::move(why.code), std::move(why.message),
-                     std::move(why.context), static_cast<std::uint32_t>(std::max(why.retry_after_ms, 0)), false};
+    frame.failure = {std::string(to_string(why.kind)),
+                     std::move(why.code),
+                     std::move(why.message),
+                     std::move(why.context),
+                     static_cast<std::uint32_t>(std::max(why.retry_after_ms, 0)),
+                     false};
   }
   if (to == around_.self) return on_reply(to, std::move(frame));
   around_.send(to, shard, std::move(frame));

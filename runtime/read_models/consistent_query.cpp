@@ -26,6 +26,8 @@ void observed_query::add_model(const served_projection& model) const {
 }
 
 void consistent_query::prepare(std::function<void(result<void>)> done) {
+  if (lacks_rows_) return fetched_->fetch(std::move(done));
+  is_consistent_ = true;
   auto catch_up = [&query = query_, done = std::move(done)](const result<void>& current) {
     current ? query.when_caught_up(done) : done(current);
   };
@@ -36,11 +38,22 @@ void consistent_query::prepare(std::function<void(result<void>)> done) {
 
 std::optional<result<bytes>> consistent_query::answer(bytes_view parameters, const asking& from,
                                                       std::string_view tenant) {
-  if (!awaited_) return query_.answer(parameters, from, tenant);
+  std::optional<asking> as_before;
+  if (fetched_) as_before.emplace(from).now = first_run_at_;
+  first_run_at_ = as_before ? as_before->now : from.now;
   must_repeat_ = false;
-  auto response = observed_->answer_observed(parameters, from, tenant, [this](const auto& view) { use(view); });
-  if (must_repeat_) return std::nullopt;
+  const remote_row_scope reads(fetched_, is_consistent_);
+  auto response = run(parameters, as_before ? *as_before : from, tenant);
+  const bool lacks_model = must_repeat_ && awaited_;
+  lacks_rows_ = reads.is_pending() && !lacks_model;
+  if (lacks_model || lacks_rows_) return std::nullopt;
+  if (reads.failed) return failure(*reads.failed);
   return response;
+}
+
+result<bytes> consistent_query::run(bytes_view parameters, const asking& from, std::string_view tenant) {
+  if (!awaited_) return query_.answer(parameters, from, tenant);
+  return observed_->answer_observed(parameters, from, tenant, [this](const auto& view) { use(view); });
 }
 
 void consistent_query::use(const projection_view& view) {

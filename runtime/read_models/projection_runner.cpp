@@ -13,6 +13,11 @@
 #include "storage/journal.hpp"
 
 namespace bv::runtime {
+namespace {
+
+constexpr const char* tagged_mark = " tagged";
+
+}  // namespace
 
 void flush_projections(const std::vector<caf::actor>& runners, std::function<void(result<void>)> done) {
   if (runners.empty()) return done({});
@@ -34,21 +39,22 @@ projection_runner::projection_runner(caf::actor_config& config, std::shared_ptr<
       served_(std::move(served)),
       notes_(around.notes),
       flight_(around.flight),
-      pending_(rules_->applies_pending() ? around.pending : nullptr) {}
+      pending_(rules_->applies_pending() ? around.pending : nullptr),
+      shards_(*rules_, log_, around.calls, around.members) {}
 
 caf::behavior projection_runner::make_behavior() {
-  if (rules_->is_remote())
-    served_->connect([this, weak = address()](const auto& done) {
-      if (const auto self = caf::actor_cast<caf::actor>(weak))
-        caf::anon_send(self, run_action{[this, done] { add_query(done); }});
-    });
+  served_->connect([this, weak = address()](const auto& done) {
+    if (const auto self = caf::actor_cast<caf::actor>(weak))
+      caf::anon_send(self, run_action{[this, done] { add_query(done); }});
+  });
   if (auto opened = open_tables(); !opened) fail(opened.error());
   auto wanted = rules_->interests();
   // A stopped read model waits for an operator's request.
   if (!wanted.empty()) wanted.push_back({std::string(resumptions::key(rules_->name()).type())});
   waker_.emplace(
       log_, caf::actor_cast<caf::actor>(this), wanted, bounds_.projection_rest, [this] { step(); },
-      served_->positions());
+      served_->positions(), shards_.ignored_shards());
+  shards_.start(served_, waker_->callback());
   if (pending_) pending_->follow(waker_->callback());
   return {
       [](const run_action& mail) { mail.action(); },
@@ -78,6 +84,7 @@ void projection_runner::on_exit() {
   // The flush timer keeps this object alive, and the tables would keep the store open.
   serving_.reset();
   building_.reset();
+  shards_.stop();
   catalogue_.reset();
   served_.reset();
 }
@@ -120,12 +127,13 @@ std::string projection_runner::table_name(std::uint64_t generation) const {
   return rules_->name() + "." + std::to_string(generation);
 }
 
-result<std::unique_ptr<projection_track>> projection_runner::open_track(std::uint64_t generation) {
+result<std::unique_ptr<projection_track>> projection_runner::open_track(std::uint64_t generation, bool is_tagged) {
   return projection_track::open(
       tables_, table_name(generation),
       {*rules_, log_, stamps_.clock(), bounds_.projection_unwritten_rows_max,
        std::bind_front(&projection_runner::apply, this), std::bind_front(&projection_runner::skips, this),
-       mail_back(*this, [this] { step(); })});
+       mail_back(*this, [this] { step(); }),
+       is_tagged ? std::optional(shards_.layout().value_or(per_shard_rows{})) : std::nullopt, !shards_.is_partial()});
 }
 
 result<void> projection_runner::apply(const logged_event& event, projection_rows& rows) const {
@@ -162,18 +170,20 @@ result<void> projection_runner::open_tables() {
                      rules_->name());
     generation_ = generation;
     served_revision_ = revision;
+    is_served_tagged_ = row->ends_with(tagged_mark);
   } else {
     served_revision_ = rules_->revision();
+    is_served_tagged_ = needs_tags();
     BV_TRY(save_catalogue());
   }
   // A rebuild that a restart cut short begins anew: its table was never served.
   BV_ASSIGN(const auto names, tables_.names());
   for (const auto& name : names)
     if (name.starts_with(rules_->name() + ".") && name != table_name(generation_)) BV_TRY(tables_.drop(name));
-  BV_ASSIGN(serving_, open_track(generation_));
+  BV_ASSIGN(serving_, open_track(generation_, is_served_tagged_));
   misorder_expected_ = serving_->misordered();
-  served_->serve(serving_->table());
-  if (served_revision_ != rules_->revision()) BV_TRY(rebuild());
+  shards_.serve(*served_, serving_->table(), serving_->shards());
+  if (is_outdated()) BV_TRY(rebuild());
   publish();
   return {};
 }
@@ -188,7 +198,8 @@ result<void> drop_read_model(storage::table_store& tables, const std::string& na
 
 result<void> projection_runner::save_catalogue() {
   std::vector<storage::table_write> changes;
-  changes.push_back({rules_->name(), std::to_string(generation_) + " " + std::to_string(served_revision_)});
+  changes.push_back({rules_->name(), std::to_string(generation_) + " " + std::to_string(served_revision_) +
+                                         (is_served_tagged_ ? tagged_mark : "")});
   return catalogue_->write(changes);
 }
 
@@ -197,23 +208,26 @@ result<void> projection_runner::rebuild() {
   failed_.clear();
   stopped_at_.reset();
   notes_({note_level::info, "the read model " + rules_->name() + " is being rebuilt from the first event"});
-  BV_ASSIGN(building_, open_track(generation_ + 1));
+  BV_ASSIGN(building_, open_track(generation_ + 1, needs_tags()));
   build_target_ = ends_of(log_);
   return {};
 }
 
 result<void> projection_runner::switch_over() {
   BV_TRY(building_->flush());  // the catalogue must not name a table that lacks rows of the one it replaces
-  const auto old = serving_->table_name();
-  serving_ = std::move(building_);
+  const auto old = std::exchange(serving_, std::move(building_));
+  const bool has_shrunk = serving_->shards() != nullptr && !is_served_tagged_ && shards_.is_partial();
+  is_served_tagged_ = serving_->shards() != nullptr;
   if (pending_) waker_->again();  // the new table lacks the pending events
   ++generation_;
   served_revision_ = rules_->revision();
   BV_TRY(save_catalogue());
-  served_->positions()->set_cursors(serving_->cursors());  // they may be behind those of the old table
-  served_->serve(serving_->table());
+  publish_positions();  // they may be behind those of the old table
+  shards_.serve(*served_, serving_->table(), serving_->shards());
   notes_({note_level::info, "the read model " + rules_->name() + " has been rebuilt and is serving queries"});
-  return tables_.drop(old);
+  BV_TRY(tables_.drop(old->table_name()));
+  if (has_shrunk) static_cast<void>(old->reclaim_space());  // otherwise a later compaction frees it
+  return {};
 }
 
 /// The log of a node of a cluster is repaired, and a remote handler returns, so these are tried again.
@@ -237,7 +251,7 @@ result<projection_track::outcome> projection_runner::advance() {
   const auto closed = stamps_.closed();
   misorder_expected_ = misorder_expected_ || closed == end_of_time;
   projection_track::outcome served;
-  if (served_revision_ == rules_->revision()) {
+  if (!is_outdated()) {
     BV_ASSIGN(served, serving_->advance(closed, bounds_.log_page_size_bytes_max));
     if (pending_ && serving_->apply_pending(*pending_)) served.more = true;
   }
@@ -246,9 +260,14 @@ result<projection_track::outcome> projection_runner::advance() {
             "the read model " + rules_->name() + misordered_note});
     BV_TRY(rebuild());
   }
+  if (!is_served_tagged_ && needs_tags()) BV_TRY(rebuild());
   if (!building_) return served;
   BV_ASSIGN(auto built, building_->advance(closed, bounds_.log_page_size_bytes_max));
-  if (!built.more && !built.failed && building_->has_reached(build_target_)) BV_TRY(switch_over());
+  const bool is_filled = !building_->shards() || !building_->shards()->any(table_shards::state::filling);
+  if (!built.more && !built.failed && is_filled && building_->has_reached(build_target_)) {
+    BV_TRY(switch_over());
+    built.more = !is_served_tagged_ && needs_tags();
+  }
   built.more = built.more || served.more;
   built.pending = built.pending || served.pending;
   built.waits_for = std::max(built.waits_for, served.waits_for);
@@ -292,11 +311,12 @@ void projection_runner::fail(const error& why) {
           .message = message + ": " + failed_ + "; see `bv admin read-models`",
           .user_fault = stopped_at_.has_value()});
   publish();
+  if (is_served_tagged_ && waker_) waker_->again();  // it may have ignored an operator's request in another shard
   tell_level();
 }
 
 bool projection_runner::is_level(const log_cursor& target, storage::event_offset pending_target) const {
-  const bool frozen = !failed_.empty() || served_revision_ != rules_->revision();
+  const bool frozen = !failed_.empty() || is_outdated();
   return frozen || (serving_ && serving_->has_reached(target) && serving_->pending_applied() >= pending_target);
 }
 
@@ -326,13 +346,13 @@ void projection_runner::release_queries() {
       continue;
     }
     if (stumbled_.empty() && clock().now() < query.until) break;
-    query.done(
-        failure(error{error_kind::unavailable,
-                      "read_models_behind",
-                      "the read model " + rules_->name() +
-                          " is waiting for its handler; retry, or use consistency=stale for the rows that it has",
-                      {},
-                      passing_retry_after_ms}));
+    query.done(failure(error{error_kind::unavailable,
+                             "read_models_behind",
+                             "the read model " + rules_->name() +
+                                 (rules_->is_remote() ? " is waiting for its handler" : " is behind") +
+                                 "; retry, or use consistency=stale for the rows that it has",
+                             {},
+                             passing_retry_after_ms}));
   }
   if (queries_.empty() || std::exchange(checks_queries_, true)) return;
   caf::delayed_anon_send(caf::actor_cast<caf::actor>(this), between_query_checks, run_action{[this] {
@@ -341,14 +361,30 @@ void projection_runner::release_queries() {
                          }});
 }
 
+bool projection_runner::needs_tags() const {
+  return shards_.layout() && (shards_.layout()->is_checked || is_served_tagged_ || shards_.is_partial());
+}
+
+bool projection_runner::is_outdated() const {
+  return served_revision_ != rules_->revision() || (is_served_tagged_ && !shards_.layout());
+}
+
+void projection_runner::publish_positions() {
+  shards_.publish(*served_, serving_->cursors(), serving_->shards(), failed_.empty() && !building_);
+}
+
 void projection_runner::publish() {
-  if (serving_) served_->positions()->set_cursors(serving_->cursors());
+  if (serving_ && shards_.has_changed(serving_->shards()))
+    shards_.serve(*served_, serving_->table(), serving_->shards());
+  if (serving_) publish_positions();
   served_->publish({.rebuilding = building_ != nullptr,
                     .rebuilt = building_ ? building_->through() : 0,
                     .failed = failed_.empty() ? stumbled_ : failed_,
                     .stopped_at = stopped_at_,
                     .order = rules_->order(),
-                    .follows_log = serving_ && pending_ == nullptr});
+                    .follows_log = serving_ && pending_ == nullptr,
+                    .per_shard = shards_.layout().has_value(),
+                    .revision = served_revision_});
 }
 
 }  // namespace bv::runtime

@@ -16,6 +16,7 @@
 #include "runtime/order/stamp_tracker.hpp"
 #include "runtime/read_models/projection_track.hpp"
 #include "runtime/read_models/resumptions.hpp"
+#include "runtime/shard_rows/served_shards.hpp"
 
 namespace bv::runtime {
 
@@ -27,7 +28,8 @@ inline constexpr const char* misordered_note = " was not computed in causal orde
 /// old one is kept up to date too, unless the rules that filled it are gone with their revision.
 ///
 /// Tables are called `NAME.GENERATION`; the table `projections` says which generation is served, and by which revision
-/// it was made. Runs on CAF's scheduler; takes run_action, rebuild_projection, flush_projection,
+/// it was made. A per-shard read model is also rebuilt when its table has to be tagged (shard_rows/tagged_rows.hpp).
+/// Runs on CAF's scheduler; takes run_action, rebuild_projection, flush_projection,
 /// forget_runs and tell_when_level.
 ///
 /// A remote read model takes no part in the node's rounds (facts_rounds.hpp). Its queries wait here instead.
@@ -43,6 +45,8 @@ class projection_runner final : public yielding_actor {
     const note_handler& notes;
     flight_recorder& flight;
     pending_events* pending = nullptr;  ///< null unless the node is in a follower region
+    shard_calls* calls = nullptr;       ///< null if the node is alone
+    membership* members = nullptr;      ///< likewise
   };
   projection_runner(caf::actor_config& config, std::shared_ptr<const projection> rules,
                     std::shared_ptr<served_projection> served, environment around);
@@ -78,7 +82,7 @@ class projection_runner final : public yielding_actor {
   void report_flush(const result<void>& flushed);
   void step();
   result<projection_track::outcome> advance();
-  result<std::unique_ptr<projection_track>> open_track(std::uint64_t generation);
+  result<std::unique_ptr<projection_track>> open_track(std::uint64_t generation, bool is_tagged);
   result<void> apply(const logged_event& event, projection_rows& rows) const;
   bool skips(const logged_event& event);
   bool resumed();
@@ -86,6 +90,10 @@ class projection_runner final : public yielding_actor {
   void fail(const error& why);
   void stumble(const error& why);
   void publish();
+  void publish_positions();
+  [[nodiscard]] bool needs_tags() const;
+  /// The rules that computed the served table are gone, so it is not kept up to date.
+  [[nodiscard]] bool is_outdated() const;
   void tell_level();
   [[nodiscard]] bool is_level(const log_cursor& target, storage::event_offset pending_target = {}) const;
   void add_query(const std::function<void(result<void>)>& done);
@@ -103,6 +111,8 @@ class projection_runner final : public yielding_actor {
   const note_handler& notes_;
   flight_recorder& flight_;
   pending_events* const pending_;  ///< null unless the read model applies them
+  served_shards shards_;
+  bool is_served_tagged_ = false;
   std::shared_ptr<storage::table> catalogue_;
   std::uint64_t generation_ = 0;
   std::uint32_t served_revision_ = 0;
@@ -116,7 +126,7 @@ class projection_runner final : public yielding_actor {
   bool flush_scheduled_ = false, flush_failed_ = false;
   /// Oldest first: the end of the log when a tell_when_level came, and its callback.
   std::deque<waiting_round> waiting_;
-  std::deque<waiting_query> queries_;  ///< of a remote read model, oldest first
+  std::deque<waiting_query> queries_;  ///< of a remote read model or from other nodes, oldest first
   bool checks_queries_ = false;
   stamp_tracker::wait_handle closing_;
   std::optional<log_waker> waker_;

@@ -8,6 +8,8 @@
 #include "runtime/read_models/cursor_key.hpp"
 #include "runtime/read_models/pending_events.hpp"
 #include "runtime/read_models/table_identity.hpp"
+#include "runtime/shard_of.hpp"
+#include "runtime/shard_rows/tagged_rows.hpp"
 #include "storage/cached_table.hpp"
 
 namespace bv::runtime {
@@ -23,16 +25,18 @@ projection_track::projection_track(std::string name, std::shared_ptr<storage::ta
     : name_(std::move(name)),
       rows_(std::make_shared<row_buffer>(std::move(table))),
       around_(std::move(around)),
-      causal_(around_.rules.order() == event_order::causal),
+      causal_(around_.rules.order() == event_order::causal && !around_.layout),
       merge_(around_.log, around_.clock, around_.rules.interests(),
              around_.rules.tolerates_retention() || around_.rules.interests().empty()) {}
 
 result<std::unique_ptr<projection_track>> projection_track::open(storage::table_store& tables, std::string table_name,
                                                                  environment around) {
-  BV_ASSIGN(auto stored, tables.open(table_name));
+  BV_ASSIGN(const auto uncached, tables.open(table_name));
+  auto stored = uncached;
   if (around.rules.caches_rows()) stored = storage::make_cached_table(std::move(stored), cache_size_bytes_max);
   auto track = std::unique_ptr<projection_track>(
       new projection_track(std::move(table_name), std::move(stored), std::move(around)));
+  track->stored_ = uncached;
   BV_TRY(track->load());
   return track;
 }
@@ -48,16 +52,76 @@ result<void> projection_track::load() {
   std::uint64_t ordered_events = 0;
   if (order) std::istringstream(*order) >> greatest_.first.ns >> greatest_.second >> ordered_events;
   misordered_ = ordered_events != through();
+  if (!around_.layout) return {};
+  BV_ASSIGN(shards_, table_shards::load(*rows_, around_.log.shard_count()));
+  follow_held_shards(around_.starts_ready && through() == 0 ? table_shards::state::ready
+                                                            : table_shards::state::filling);
   return {};
 }
 
 bool projection_track::has_reached(const log_cursor& target) const {
-  return std::ranges::equal(cursors_.offsets, target.offsets, std::greater_equal{});
+  if (!shards_) return std::ranges::equal(cursors_.offsets, target.offsets, std::greater_equal{});
+  for (std::size_t i = 0; i < target.offsets.size(); ++i)
+    if (shards_->of(i) == table_shards::state::ready && cursors_.offsets[i] < target.offsets[i]) return false;
+  return true;
+}
+
+template <class Use>
+result<void> projection_track::with_handler_rows(page_rows& rows, storage::shard_id shard, const Use& use) const {
+  if (!around_.layout) return use(rows);
+  tagged_rows tagged(rows, *around_.layout, around_.log.shard_count());
+  tagged.begin(shard);
+  auto done = use(tagged);
+  BV_TRY(tagged.check());
+  return done;
+}
+
+bool projection_track::follow_held_shards(table_shards::state arrived) {
+  page_rows rows(*rows_);
+  if (!shards_ || !shards_->follow(around_.log, arrived, cursors_, rows)) return false;
+  put_cursors(rows);
+  rows.commit();
+  merge_.seek(cursors_);
+  return true;
+}
+
+result<void> projection_track::remove_leaving_shards(table_shards& shards) {
+  page_rows rows(*rows_);
+  BV_ASSIGN(const bool has_ended, shards.remove_leaving(*rows_, rows));
+  rows.commit();
+  // After an error, the space is freed by a later compaction.
+  if (has_ended && flush()) static_cast<void>(reclaim_space());
+  return {};
+}
+
+result<projection_track::outcome> projection_track::advance_tagged(table_shards& shards,
+                                                                   std::size_t page_size_bytes_max) {
+  using enum table_shards::state;
+  // Readers must learn that a shard has left before its rows are removed.
+  if (follow_held_shards(filling)) return outcome{.more = true};
+  const bool is_moving = shards.any(filling) || shards.any(leaving);
+  if (shards.any(leaving)) BV_TRY(remove_leaving_shards(shards));
+  is_filling_turn_ = !is_filling_turn_ && shards.any(filling);
+  merge_.read_only(shards.all(is_filling_turn_ ? filling : ready));
+  // A query that did not wait for a filling shard may read it once it is ready, so it must reach the present end.
+  const auto ends = is_filling_turn_ ? ends_of(around_.log) : log_cursor{};
+  BV_ASSIGN(auto advanced, advance_page(end_of_time, page_size_bytes_max));
+  if (is_filling_turn_) {
+    page_rows rows(*rows_);
+    shards.finish_filling(cursors_, ends, rows);
+    if (!rows.empty()) rows.commit();
+  }
+  advanced.more = advanced.more || (is_moving && !advanced.pending);
+  return advanced;
 }
 
 result<projection_track::outcome> projection_track::advance(timestamp closed, std::size_t page_size_bytes_max) {
   if (rows_->row_count() >= around_.unwritten_rows_max || rows_->size_bytes() >= unwritten_bytes_max) BV_TRY(flush());
   if (remote_page_) return advance_remote_page();
+  return shards_ ? advance_tagged(*shards_, page_size_bytes_max) : advance_page(closed, page_size_bytes_max);
+}
+
+result<projection_track::outcome> projection_track::advance_page(timestamp closed, std::size_t page_size_bytes_max) {
   auto step = merge_.next(causal_ ? closed : end_of_time, page_size_bytes_max);
   if (step && !step->events.empty() && around_.rules.is_remote() && !step->events.front()->upcast_fault) {
     const auto opened = open_remote_page(*step);
@@ -88,7 +152,10 @@ result<void> projection_track::open_remote_page(const stamp_merge::step& step) {
 }
 
 result<projection_track::outcome> projection_track::advance_remote_page() {
-  BV_ASSIGN(const bool computed, remote_page_->advance(page_rows(*rows_)));
+  page_rows rows(*rows_);
+  BV_ASSIGN(const bool computed,
+            around_.layout ? remote_page_->advance(tagged_rows(rows, *around_.layout, around_.log.shard_count()))
+                           : remote_page_->advance(rows));
   if (!computed) return outcome{.pending = true};
   auto applied = apply(std::exchange(remote_step_, {}), remote_page_.get());
   remote_page_.reset();
@@ -110,7 +177,9 @@ result<projection_track::outcome> projection_track::apply(stamp_merge::step step
     if (event.upcast_fault)
       done = failure(*event.upcast_fault);
     else
-      done = computed ? computed->apply(event, rows) : around_.apply(event, rows);
+      done = with_handler_rows(rows, event.shard, [&](projection_rows& own) {
+        return computed ? computed->apply(event, own) : around_.apply(event, own);
+      });
     if (done) {
       ++next;
       continue;
@@ -150,7 +219,8 @@ bool projection_track::apply_pending(const pending_events& pending) {
     if (!wanted(interests, event->entity.type(), event->ordinal)) continue;
     page_rows rows(*rows_);
     rows.begin_event(event->payload.size());
-    if (around_.apply(*event, rows)) commit(rows);
+    const auto shard = shard_of(event->entity, around_.log.shard_count());
+    if (with_handler_rows(rows, shard, [&](projection_rows& own) { return around_.apply(*event, own); })) commit(rows);
   }
   pending_applied_ = events.size() == pending_page_events_max ? events.back()->offset : pending_seen_;
   return pending_applied_ != pending.end();
@@ -174,7 +244,10 @@ void projection_track::commit(page_rows& rows) {
 
 result<bool> projection_track::forget(std::span<const expired_run> runs) {
   page_rows rows(*rows_);
-  for (const auto& run : runs) BV_TRY(around_.rules.remove_expired_run(run.key, run.until, rows));
+  for (const auto& run : runs)
+    BV_TRY(with_handler_rows(rows, shard_of(run.key, around_.log.shard_count()), [&](projection_rows& own) {
+      return around_.rules.remove_expired_run(run.key, run.until, own);
+    }));
   if (!remote_page_) merge_.seek(cursors_);  // the pages that it has read ahead may hold events of these runs
   if (rows.empty()) return false;
   commit(rows);

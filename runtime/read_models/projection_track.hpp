@@ -8,6 +8,7 @@
 #include "runtime/log/retention.hpp"
 #include "runtime/read_models/page_rows.hpp"
 #include "runtime/read_models/stamp_merge.hpp"
+#include "runtime/shard_rows/table_shards.hpp"
 #include "storage/table.hpp"
 
 namespace bv::runtime {
@@ -28,6 +29,10 @@ class projection_track {
     std::function<bool(const logged_event&)> skips;
     /// Has advance() called again. Threads: any.
     std::function<void()> wake = {};
+    /// Set for a tagged table (shard_rows/tagged_rows.hpp), which reads only the shards that the node holds.
+    std::optional<per_shard_rows> layout = {};
+    /// The shards of a new tagged table are served while it is being filled, as those of any other table are.
+    bool starts_ready = false;
   };
 
   struct outcome {
@@ -61,7 +66,12 @@ class projection_track {
   [[nodiscard]] const log_cursor& cursors() const { return cursors_; }
   /// Offsets of all shards together.
   [[nodiscard]] std::uint64_t through() const { return total_of(cursors_); }
+  /// In a tagged table only the ready shards count.
   [[nodiscard]] bool has_reached(const log_cursor& target) const;
+  /// Null unless the table is tagged.
+  [[nodiscard]] const table_shards* shards() const { return shards_ ? &*shards_ : nullptr; }
+  /// As storage::table::reclaim_space().
+  result<void> reclaim_space() { return stored_->reclaim_space(); }
   /// The read model needs causal order, and the table was computed in another: by a version without stamps, or while
   /// such a version was in the cluster.
   [[nodiscard]] bool misordered() const { return causal_ && misordered_; }
@@ -77,6 +87,13 @@ class projection_track {
   projection_track(std::string name, std::shared_ptr<storage::table> table, environment around);
 
   result<void> load();
+  bool follow_held_shards(table_shards::state arrived);
+  result<outcome> advance_tagged(table_shards& shards, std::size_t page_size_bytes_max);
+  result<void> remove_leaving_shards(table_shards& shards);
+  result<outcome> advance_page(timestamp closed, std::size_t page_size_bytes_max);
+  /// Calls `use` with the rows as the handlers see them during an event of `shard`.
+  template <class Use>
+  result<void> with_handler_rows(page_rows& rows, storage::shard_id shard, const Use& use) const;
   result<outcome> apply(stamp_merge::step step, const remote_page* computed);
   result<void> open_remote_page(const stamp_merge::step& step);
   result<outcome> advance_remote_page();
@@ -86,6 +103,7 @@ class projection_track {
 
   std::string name_;
   const std::shared_ptr<row_buffer> rows_;
+  std::shared_ptr<storage::table> stored_;  ///< behind the buffer and the cache
   const environment around_;
   const bool causal_;
   stamp_merge merge_;
@@ -93,7 +111,9 @@ class projection_track {
   log_cursor committed_;  ///< what the cursor rows say
   order_key greatest_;    ///< of the applied events
   bool misordered_ = false;
-  logged_event event_;  ///< the one being applied; a member, so that its memory is reused
+  std::optional<table_shards> shards_;
+  bool is_filling_turn_ = false;  ///< ready and filling shards take turns, so that old events do not delay new ones
+  logged_event event_;            ///< the one being applied; a member, so that its memory is reused
   /// The step that a remote read model is computing. Neither the merge nor the table moves meanwhile.
   stamp_merge::step remote_step_;
   std::vector<logged_event> remote_events_;

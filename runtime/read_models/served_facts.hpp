@@ -11,6 +11,8 @@
 #include <utility>
 #include <vector>
 
+#include "base/mutation.hpp"
+#include "base/threads/remote_rows.hpp"
 #include "runtime/entities/aggregate.hpp"
 #include "runtime/log/served_projection.hpp"
 #include "runtime/settings.hpp"
@@ -19,7 +21,8 @@
 namespace bv::runtime {
 
 /// Decisions look facts up in the served tables, and among the
-/// settings. A projection that is not open yet knows nothing.
+/// settings. A projection that is not open yet knows nothing. A row that may be on another node is never
+/// absent: if it cannot be read, find() throws row_read_failed.
 class served_facts final : public facts {
  public:
   explicit served_facts(const settings& chosen) : settings_(chosen) {}
@@ -42,7 +45,11 @@ class served_facts final : public facts {
     const auto served = by_name.find(projection);
     if (served == by_name.end()) return std::nullopt;
     auto row = served->second->get(key);
-    return row ? std::move(*row) : std::nullopt;
+    if (row) return *std::move(row);
+    if (row.error().code == "not_in_memory" || !served->second->source()) return std::nullopt;
+    if (!mutated("not-here-is-absent")) throw row_read_failed(row.error());
+    if (auto* const scope = remote_row_scope::current()) scope->failed.reset();
+    return std::nullopt;
   }
 
   /// Beyond this, the value that was cached first is dropped.

@@ -13,6 +13,7 @@ void stamp_merge::seek(log_cursor cursor) {
 }
 
 result<const borrowed_event*> stamp_merge::head(std::uint16_t shard, step& current, std::size_t size_bytes_max) {
+  if (!selected_.empty() && !selected_[shard]) return nullptr;
   auto& [page, index] = positions_[shard];
   auto& offset = cursor_.offsets[shard];
   while (true) {

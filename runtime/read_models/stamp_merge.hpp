@@ -35,6 +35,8 @@ class stamp_merge {
 
   /// Continues after `cursor`. Must be called first, and after an error.
   void seek(log_cursor cursor);
+  /// By shard: whether next() reads it. Empty: all.
+  void read_only(std::vector<bool> shards) { selected_ = std::move(shards); }
   /// The next events stamped up to `closed`; reads and returns about `size_bytes_max` at most.
   result<step> next(timestamp closed, std::size_t size_bytes_max);
   /// Past all returned events, and past unwanted events that follow them.
@@ -64,6 +66,7 @@ class stamp_merge {
   const std::vector<event_interest> wanted_;
   const bool passes_dropped_;  ///< events that retention has dropped are skipped, and no error
   log_cursor cursor_, ends_;
+  std::vector<bool> selected_;
   std::vector<shard_position> positions_;
   std::size_t read_bytes_ = 0;  ///< in the current step
 };

@@ -5,7 +5,6 @@
 
 #include "base/assert.hpp"
 #include "base/mutation.hpp"
-#include "base/signature.hpp"
 #include "runtime/entities/decided_events.hpp"
 #include "runtime/entities/deletion.hpp"
 #include "runtime/entities/noted_facts.hpp"
@@ -72,7 +71,7 @@ void shard::deliver(admitted_command&& command) {
   const auto& request = command.request;
   const auto now = around_.time.now();
   note_hand_over(command, now);
-  if (!command.facts_current && is_traced(around_.tracing, request))
+  if (!command.facts_current && !command.fetched && is_traced(around_.tracing, request))
     trace_command(*around_.tracing, type_of(request.entity)->contract(),
                   {command.admitted, id_, command.forwarded, &around_.measured.command_us}, command.request,
                   command.answer);
@@ -273,18 +272,9 @@ void shard::execute(entity& who, admitted_command&& command) {
   if (remote) return ask_to_decide(who, *remote, std::move(command));
 
   const noted_facts known(around_.known);
-  auto events = run_rules(who, request,
-                          context{.now = now,
-                                  .self = who.key,
-                                  .version = who.version,
-                                  .principal = signature::of(request.from.principal).principal,
-                                  .command_id = request.command_id,
-                                  .random = random_.next(),
-                                  .known = known,
-                                  .by_operator = request.from.is_operator,
-                                  .trace = request.from.effective_trace(),
-                                  .correlation = request.from.effective_correlation(),
-                                  .roles = request.from.roles});
+  auto events = run_rules(who, command, known, now);
+  if (!events && command.fetched && events.error().code == "rows_pending")
+    return decide_when_fetched(std::move(command));
   if (!events && needs_worker(who, events.error())) return postpone(std::move(command));
   note_decision(who, events, now);
   if (!events) {

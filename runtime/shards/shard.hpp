@@ -12,6 +12,7 @@
 #include <variant>
 #include <vector>
 
+#include "base/threads/remote_rows.hpp"
 #include "runtime/clock.hpp"
 #include "runtime/entities/aggregate.hpp"
 #include "runtime/entities/companion.hpp"
@@ -87,8 +88,9 @@ struct admitted_command {
   timestamp taken_in = admitted;
   /// Read models have had all that was committed when it came: what they don't show isn't there.
   bool facts_current = false;
-  bool forwarded = false;       ///< it has passed a request_forwarder
-  bool passed_barrier = false;  ///< its causes are known to be committed
+  bool forwarded = false;                     ///< it has passed a request_forwarder
+  bool passed_barrier = false;                ///< its causes are known to be committed
+  std::shared_ptr<remote_rows> fetched = {};  ///< the rows that its decision has read from other nodes
 };
 
 struct admitted_view {
@@ -260,7 +262,8 @@ class shard {
   void time_out_waiting_loads(timestamp now);
 
   // Faults in the rules (shard_rules.cpp).
-  result<std::vector<encoded_event>> run_rules(entity& who, const command_request& request, const context& ctx);
+  result<std::vector<encoded_event>> run_rules(entity& who, admitted_command& command, const facts& known,
+                                               timestamp now);
   static result<timestamp> wanted_wake(entity& who);
   void note_failure(const entity_key& who, const std::string& what, const error& why, const caller& from = {});
   /// The decision failed on a thread that may not block, and has changed nothing.
@@ -289,6 +292,7 @@ class shard {
   void deliver_after_barrier(admitted_command command);
   void on_barrier(std::uint64_t number, const result<void>& committed);
   void decide_when_current(admitted_command command);
+  void decide_when_fetched(admitted_command command);
   void decide_again(std::uint64_t number, const result<void>& current);
   static bool must_wait(const entity& who, const view_request& request);
   void await_version(admitted_view view);
@@ -366,7 +370,7 @@ class shard {
   std::uint64_t next_ticket_ = 0;
   committed_reads committed_reads_;
   std::unordered_map<entity_key, std::vector<stashed>> recovering_;
-  std::map<std::uint64_t, admitted_command> undecided_;       ///< until the read models are current
+  std::map<std::uint64_t, admitted_command> undecided_;       ///< until rows are current or fetched
   std::map<std::uint64_t, admitted_command> behind_barrier_;  ///< for remote handlers, until their causes are committed
   std::uint64_t next_undecided_ = 0;
   std::map<entity_key, std::vector<admitted_view>> awaited_;  ///< of versions that are still to come

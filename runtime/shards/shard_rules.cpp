@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/signature.hpp"
 #include "runtime/entities/decided_events.hpp"
 #include "runtime/entities/deletion.hpp"
 #include "runtime/handler_fault.hpp"
@@ -13,12 +14,30 @@
 
 namespace bv::runtime {
 
-result<std::vector<encoded_event>> shard::run_rules(entity& who, const command_request& request, const context& ctx) {
+result<std::vector<encoded_event>> shard::run_rules(entity& who, admitted_command& command, const facts& known,
+                                                    timestamp now) {
+  const auto& request = command.request;
+  const context ctx{.now = now,
+                    .self = who.key,
+                    .version = who.version,
+                    .principal = signature::of(request.from.principal).principal,
+                    .command_id = request.command_id,
+                    .random = random_.next(),
+                    .known = known,
+                    .by_operator = request.from.is_operator,
+                    .trace = request.from.effective_trace(),
+                    .correlation = request.from.effective_correlation(),
+                    .roles = request.from.roles};
+  const remote_row_scope reads(command.fetched, command.facts_current);
   const auto name = [&] { return describe_command(who.type->contract(), who.key, request.command); };
   auto events = run_user_code(name, [&]() -> result<std::vector<encoded_event>> {
     auto decided = is_decided(request.command) ? apply_decided(*who.type, *who.state, request.command, ctx)
                                                : who.type->handle_value(*who.state, request.command, request.value, ctx,
                                                                         std::exchange(spare_events_, {}));
+    if (reads.failed) {  // the rules have caught the exception
+      who.state->half_evolved = who.state->half_evolved || (decided && !decided->empty());
+      return failure(*reads.failed);
+    }
     if (decided && !decided->empty()) {
       who.state->half_evolved = true;  // a state whose timer cannot be computed is not stored
       BV_TRY(check_deletion(*who.type, *decided, around_.known));

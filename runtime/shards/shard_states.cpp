@@ -31,23 +31,15 @@ void shard::record_state(const entity_key& who, std::function<void(result<void>)
 
 /// Executes a command of the node itself, which has no ID and no response.
 result<void> shard::execute_own(entity& who, bytes command) {
-  const admitted_command own{
-      .request = {.entity = who.key,
-                  .command = std::move(command),
-                  .command_id = {},
-                  .from = {.principal = {}, .trace = {}, .correlation = {}, .source = origin::node},
-                  .deadline = {},
-                  .expected_version = {}},
-      .answer = {},
-      .admitted = around_.time.now()};
-  BV_ASSIGN(const auto events, run_rules(who, own.request,
-                                         context{.now = own.admitted,
-                                                 .self = who.key,
-                                                 .version = who.version,
-                                                 .principal = {},
-                                                 .command_id = {},
-                                                 .random = random_.next(),
-                                                 .known = around_.known}));
+  admitted_command own{.request = {.entity = who.key,
+                                   .command = std::move(command),
+                                   .command_id = {},
+                                   .from = {.principal = {}, .trace = {}, .correlation = {}, .source = origin::node},
+                                   .deadline = {},
+                                   .expected_version = {}},
+                       .answer = {},
+                       .admitted = around_.time.now()};
+  BV_ASSIGN(const auto events, run_rules(who, own, around_.known, own.admitted));
   if (events.empty()) return {};
   around_.measured.events.add(events.size());
   record(who, own, {}, 0, events, receipt{});

@@ -2,6 +2,7 @@
 // before exists, though the read models of this node, or the shard itself, have yet to hear of it.
 //
 //   decide → refused, after looking into read models → set aside → they have all that was committed → decide again
+//   decide → a row is on another node → set aside → it has been fetched → decide again
 //   a saga's command for a remote handler → set aside → all that was appended is committed → deliver
 //   view of version 1 → it is at 0 → wait → committed → answer
 #include <algorithm>
@@ -43,6 +44,8 @@ void shard::decide_when_current(admitted_command command) {
   const auto number = next_undecided_++;
   const auto deadline = command.request.deadline;
   const bool needs_barrier = may_have_uncommitted_cause(command);
+  command.facts_current = true;
+  command.fetched.reset();
   undecided_.emplace(number, std::move(command));
   const auto resume = [this, door = around_.host.door(), number](result<void> current) {
     door->post([this, number, current = std::move(current)] { decide_again(number, current); });
@@ -54,12 +57,21 @@ void shard::decide_when_current(admitted_command command) {
   });
 }
 
+void shard::decide_when_fetched(admitted_command command) {
+  if (stopping_) return reply(command.answer, failure(stopping_error()), command.admitted);
+  const auto number = next_undecided_++;
+  const auto rows = command.fetched;
+  undecided_.emplace(number, std::move(command));
+  rows->fetch([this, door = around_.host.door(), number](result<void> fetched) {
+    door->post([this, number, fetched = std::move(fetched)] { decide_again(number, fetched); });
+  });
+}
+
 void shard::decide_again(std::uint64_t number, const result<void>& current) {
   auto found = undecided_.extract(number);
   if (found.empty()) return;  // the shard has stopped serving meanwhile, and has said so
   auto& command = found.mapped();
   if (!current) return reply(command.answer, failure(current.error()), command.admitted);
-  command.facts_current = true;
   deliver(std::move(command));
 }
 

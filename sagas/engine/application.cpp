@@ -66,7 +66,11 @@ class informed_query final : public runtime::observed_query {
     informed.known = &views;
     informed.find_view = [&views](std::string_view name) { return views.find_view(name); };
     const auto title = [&] { return "query " + contract().name(); };
+    std::shared_ptr<remote_rows> fetched;
+    std::optional<remote_row_scope> own_reads;
+    const auto& reads = remote_row_scope::current() ? *remote_row_scope::current() : own_reads.emplace(fetched, false);
     auto response = runtime::run_user_code(title, [&] { return query_->answer(parameters, informed, tenant); });
+    if (reads.failed) return failure(*reads.failed);
     if (response || !runtime::is_handler_fault(response.error())) return response;
     const std::scoped_lock lock(log_mutex_);
     log_.write({runtime::note_level::error,

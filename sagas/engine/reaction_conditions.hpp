@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <memory>
 
+#include "base/threads/remote_rows.hpp"
 #include "runtime/user_code.hpp"
 #include "sagas/engine/reaction.hpp"
 
@@ -24,7 +25,10 @@ class reaction_conditions {
           {}, [shared = phase_](const result<void>& outcome) { *shared = outcome ? phase::current : phase::unknown; });
     if (*phase_ != phase::current) return false;
     const auto title = [&] { return "the condition of reaction " + rule.name; };
-    return !runtime::run_user_code(title, [&] { return result<bool>(rule.condition(*view, event)); }).value_or(true);
+    std::shared_ptr<remote_rows> unfetched;
+    const remote_row_scope reads(unfetched, false);
+    const auto is_needed = runtime::run_user_code(title, [&] { return result<bool>(rule.condition(*view, event)); });
+    return !is_needed.value_or(true) && !reads.failed;
   }
 
  private:

@@ -29,6 +29,7 @@ class view::projection final : public runtime::projection, public sagas::linkabl
   std::string name() const override { return said_.name_; }
   std::uint32_t revision() const override { return said_.revision_.number; }
   runtime::event_order order() const override { return said_.order_; }
+  std::optional<runtime::per_shard_rows> per_shard() const override { return said_.per_shard_; }
   bool handles_deletion() const override { return said_.handles_deletion_; }
   bool applies_pending() const override { return said_.mergeable_; }
   bool caches_rows() const override { return said_.caches_rows_; }

@@ -125,6 +125,7 @@ struct observations {
     std::uint16_t node = 0;
     std::string name;
     read_model_rows kept, rebuilt;
+    std::vector<bool> shards = {};  ///< by shard: whether the node has its rows; empty: all
   };
   std::vector<read_model> read_models;
   observed_traces traces = {};

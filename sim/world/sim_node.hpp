@@ -156,6 +156,8 @@ class sim_node {
   [[nodiscard]] bool rebuilding() const;
   /// Rows of its read models, by their names.
   [[nodiscard]] result<std::map<std::string, read_model_rows>> read_models() const;
+  /// By shard: whether read_models() has its rows. Empty unless the read model's table is tagged.
+  [[nodiscard]] std::vector<bool> shards_of(std::string_view read_model) const;
   [[nodiscard]] runtime::node& actors();
   [[nodiscard]] node_disk& disk() { return disk_; }
   [[nodiscard]] node_clock& clock() { return clock_; }

@@ -1,5 +1,7 @@
 #include "storage/rocks/rocks_tables.hpp"
 
+#include <rocksdb/experimental.h>
+
 #include <atomic>
 #include <map>
 #include <mutex>
@@ -68,6 +70,13 @@ class rocks_table final : public table {
     for (reverse ? at->SeekToLast() : at->SeekToFirst(); at->Valid(); reverse ? at->Prev() : at->Next())
       if (!visit(at->key().ToStringView().substr(prefix_.size()), at->value().ToStringView())) break;
     return checked(at->status(), "can't scan table " + name_);
+  }
+
+  result<void> reclaim_space() override {
+    BV_TRY(db_->flush(true));  // only files are compacted
+    const rocksdb::Slice first(prefix_), last(end_);
+    return checked(rocksdb::experimental::SuggestCompactRange(&db_->db(), &first, &last),
+                   "can't compact table " + name_);
   }
 
   void mark_dropped() { dropped_ = true; }

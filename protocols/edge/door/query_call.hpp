@@ -63,7 +63,7 @@ inline void query_call::start(const read_gate& gate, door::handler<bytes> answer
 }
 
 inline void query_call::prepare(const door::handler<void>& then) {
-  accepts_stale_ ? then({}) : execution_.prepare(then);
+  accepts_stale_ && !execution_.lacks_rows() ? then({}) : execution_.prepare(then);
 }
 
 inline void query_call::run(const reading_room::preparation& first) {

@@ -28,6 +28,7 @@ class narrowed_projection final : public runtime::projection {
 
   std::string name() const override { return rules_->name(); }
   runtime::event_order order() const override { return rules_->order(); }
+  std::optional<runtime::per_shard_rows> per_shard() const override { return rules_->per_shard(); }
   bool tolerates_retention() const override { return rules_->tolerates_retention(); }
   bool loses_dropped_events() const override { return rules_->loses_dropped_events(); }
   bool handles_deletion() const override { return rules_->handles_deletion(); }

@@ -1,0 +1,159 @@
+#include "runtime/shard_rows/row_request.hpp"
+
+#include <algorithm>
+#include <iterator>
+#include <map>
+#include <memory>
+#include <mutex>
+#include <utility>
+
+#include "storage/coding.hpp"
+
+namespace bv::runtime {
+namespace {
+
+error malformed_row_message() {
+  return {error_kind::internal, "bad_frame", "a message about the rows of a read model is malformed"};
+}
+
+void put_shard_list(bytes& out, const shard_list& shards) {
+  storage::put_varint(out, shards.size());
+  for (const auto shard : shards) storage::put_key16(out, shard);
+}
+
+shard_list take_shard_list(storage::decoder& in) {
+  shard_list shards(std::min<std::uint64_t>(in.varint(), in.rest.size()));
+  for (auto& shard : shards) shard = in.key16();
+  return shards;
+}
+
+/// A call that fails is repeated on another replica of its first shard, which may lack the others. Those are asked
+/// again, so each response leaves fewer shards.
+class row_gathering : public std::enable_shared_from_this<row_gathering> {
+ public:
+  using handler = std::function<void(result<std::vector<row_response>>)>;
+
+  row_gathering(shard_calls& calls, row_request request, handler done)
+      : calls_(calls), request_(std::move(request)), done_(std::move(done)) {}
+
+  void start() { ask(request_.shards); }
+
+ private:
+  void ask(const shard_list& shards) {
+    std::map<std::uint64_t, shard_list> by_source;
+    for (const auto shard : shards) by_source[calls_.source_of(storage::shard_id{shard}).value].push_back(shard);
+    std::unique_lock lock(mutex_);
+    open_calls_ += by_source.size();
+    lock.unlock();
+    const auto service = row_service_name(request_.model);
+    for (const auto& source : by_source)
+      calls_.call(storage::shard_id{source.second.front()}, service, encode_row_request(request_, source.second),
+                  [self = shared_from_this(), group = source.second](const result<bytes>& message) {
+                    self->on_response(group, message.and_then(decode_row_response));
+                  });
+  }
+
+  void on_response(const shard_list& group, result<row_response> response) {
+    if (response) {
+      shard_list left;
+      std::ranges::set_difference(group, response->shards, std::back_inserter(left));
+      if (left.size() == group.size())
+        response = failure(malformed_row_message());
+      else if (!left.empty())
+        ask(left);
+    }
+    std::unique_lock lock(mutex_);
+    if (response) responses_.push_back(*std::move(response));
+    const bool has_failed = !response.has_value();
+    if ((--open_calls_ > 0 && !has_failed) || !done_) return;
+    const auto done = std::exchange(done_, nullptr);
+    auto responses = std::exchange(responses_, {});
+    lock.unlock();
+    has_failed ? done(failure(response.error())) : done(std::move(responses));
+  }
+
+  shard_calls& calls_;
+  const row_request request_;
+  std::mutex mutex_;
+  handler done_;  ///< null once it has been called
+  std::size_t open_calls_ = 0;
+  std::vector<row_response> responses_;
+};
+
+}  // namespace
+
+std::string row_service_name(std::string_view model) { return std::string("rows/").append(model); }
+
+bytes encode_row_request(const row_request& request, const shard_list& shards) {
+  bytes out;
+  put_shard_list(out, shards);
+  storage::put_varint(out, (request.is_routed ? 1U : 0U) | (request.reverse ? 2U : 0U));
+  storage::put_prefixed(out, request.from);
+  storage::put_prefixed(out, request.until);
+  storage::put_varint(out, request.count);
+  storage::put_varint(out, request.size_bytes_max);
+  storage::put_varint(out, request.revision);
+  storage::put_varint(out, request.offsets.size());
+  for (const auto offset : request.offsets) storage::put_varint(out, offset.value);
+  for (const auto& [key, shard] : request.keys) {
+    if (shard && !std::ranges::binary_search(shards, *shard)) continue;
+    storage::put_prefixed(out, key);
+    storage::put_varint(out, shard ? *shard + 1U : 0U);
+  }
+  return out;
+}
+
+result<row_request> decode_row_request(bytes_view message) {
+  storage::decoder in(message);
+  row_request request;
+  request.shards = take_shard_list(in);
+  const auto flags = in.varint();
+  request.is_routed = (flags & 1U) != 0;
+  request.reverse = (flags & 2U) != 0;
+  request.from = in.prefixed();
+  request.until = in.prefixed();
+  request.count = in.varint();
+  request.size_bytes_max = in.varint();
+  request.revision = static_cast<std::uint32_t>(in.varint());
+  request.offsets.resize(std::min<std::uint64_t>(in.varint(), message.size()));
+  for (auto& offset : request.offsets) offset.value = in.varint();
+  while (in.ok && !in.rest.empty()) {
+    auto& wanted = request.keys.emplace_back();
+    wanted.key = in.prefixed();
+    if (const auto shard = in.varint(); shard > 0) wanted.shard = static_cast<std::uint16_t>(shard - 1);
+  }
+  if (!in.ok) return failure(malformed_row_message());
+  return request;
+}
+
+bytes encode_row_response(const row_response& response) {
+  bytes out;
+  put_shard_list(out, response.shards);
+  storage::put_varint(out, (response.is_complete ? 1U : 0U) | (response.has_more ? 2U : 0U));
+  for (const auto& [key, value] : response.rows) {
+    storage::put_prefixed(out, key);
+    storage::put_prefixed(out, value);
+  }
+  return out;
+}
+
+result<row_response> decode_row_response(bytes_view message) {
+  storage::decoder in(message);
+  row_response response{.shards = take_shard_list(in)};
+  const auto flags = in.varint();
+  response.is_complete = (flags & 1U) != 0;
+  response.has_more = (flags & 2U) != 0;
+  while (in.ok && !in.rest.empty()) {
+    auto& row = response.rows.emplace_back();
+    row.key = in.prefixed();
+    row.value = in.prefixed();
+  }
+  if (!in.ok) return failure(malformed_row_message());
+  return response;
+}
+
+void gather_rows(shard_calls& calls, row_request request, std::function<void(result<std::vector<row_response>>)> done) {
+  std::make_shared<row_gathering>(calls, std::move(request), std::move(done))->start();
+}
+
+}  // namespace bv::runtime

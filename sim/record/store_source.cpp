@@ -160,6 +160,7 @@ result<std::unique_ptr<journal_source>> open_store_source(const std::string& fol
     if (why.code == "shards_changed") why.message += "; specify the number with --shards";
     return failure(std::move(why));
   }
+  BV_TRY(storage::check_holds_all_shards(*opened->log, shards));
   return std::make_unique<store_source>(*std::move(opened), shards);
 }
 

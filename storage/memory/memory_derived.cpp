@@ -67,6 +67,14 @@ class memory_derived final : public derived_store {
     return {};
   }
 
+  result<void> drop_shard(shard_id shard) override {
+    const std::lock_guard lock(state_->mutex);
+    if (!alive()) return store_closed();
+    for (auto* image : {&state_->current, &state_->durable})
+      image->shards.at(shard.value) = std::make_shared<memory_rows>();
+    return {};
+  }
+
   result<std::optional<entity_row>> find(shard_id shard, const entity_key& entity) override {
     const std::lock_guard lock(state_->mutex);
     if (!alive()) return store_closed();

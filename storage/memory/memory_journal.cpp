@@ -1,6 +1,7 @@
 #include "base/assert.hpp"
 #include "storage/batch.hpp"
 #include "storage/compaction/ranges.hpp"
+#include "storage/directory/held_shards.hpp"
 #include "storage/log_rules.hpp"
 #include "storage/memory/memory_state.hpp"
 
@@ -65,6 +66,23 @@ class memory_journal final : public journal {
     log.bounds.first = std::max(log.bounds.first, limit.next());
     BV_ASSIGN(const auto first, batch_reader::open(log.batches.front().data));
     log.bounds.first_offset = first.first_offset();
+    return {};
+  }
+
+  result<void> drop_shard(shard_id shard) override {
+    BV_TRY(note_dropped_end(*this, shard));
+    const std::lock_guard lock(state_->mutex);
+    BV_TRY(writable());
+    auto& log = state_->logs.at(shard.value);
+    BV_ASSERT(state_->appended[shard.value] == log.bounds.last, "a shard is dropped with appends in flight");
+    log.batches.clear();
+    log.bounds = {};
+    state_->appended[shard.value] = {};
+    state_->store_cursors();
+    std::erase_if(state_->cursors, [shard](const auto& cursor) {
+      return cursor.first.second == shard.value && is_dropped_with_shard(cursor.first.first);
+    });
+    if (merge_through_.contains(shard)) merge_through_[shard] = {};
     return {};
   }
 

@@ -6,6 +6,7 @@
 #include "storage/backup/cursors.hpp"
 #include "storage/backup/epoch.hpp"
 #include "storage/backup/files.hpp"
+#include "storage/directory/held_shards.hpp"
 #include "storage/rocks/files/directory_check.hpp"
 #include "storage/rocks/files/folder_lock.hpp"
 #include "storage/rocks/files/wal.hpp"
@@ -94,12 +95,14 @@ result<remaining_log> salvage_directory(const loss_options& options) {
   const store_options on_disk{.folder = data_dir, .shards = 0, .cipher = options.cipher};
   BV_ASSIGN(const auto survey, survey_directory(on_disk));
   BV_TRY(check_manifest_is_whole(options, survey.required.files));
+  if (const auto intact = log_db::open_in_use(on_disk)) BV_TRY(check_holds_all_shards(**intact, (*intact)->shards()));
   const auto aside = data_dir + "/set-aside-" + std::to_string(options.now.ns);
   BV_TRY(copy_wal_files(data_dir + "/log", aside));
   BV_TRY(mark_log(data_dir, log_mark::salvaging, true));
   BV_TRY(cut_wal_at_loss(data_dir + "/log", {nullptr, options.cipher}, survey.required.files));
   BV_TRY(remove_inventory(data_dir));
   BV_ASSIGN(const auto log, log_db::open(on_disk));
+  BV_TRY(check_holds_all_shards(*log, log->shards()));
   BV_ASSIGN(auto remaining, begin_new_epoch(*log, options.now));
   for (const auto* name : {"/derived", "/cluster.json", "/region"})
     if (may_exist(data_dir + name)) BV_TRY(rename_durably(data_dir + name, aside + name));

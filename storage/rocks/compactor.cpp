@@ -35,6 +35,12 @@ void log_compactor::allow(shard_id shard, log_index through) {
   wake_.notify_one();
 }
 
+void log_compactor::reset(shard_id shard) {
+  const std::lock_guard lock(mutex_);
+  shards_.at(shard.value).merge_through = {};
+  shards_[shard.value].waiting_bytes = 0;
+}
+
 bool log_compactor::is_due(const shard_state& state) {
   return state.is_allowed && (state.is_converting || state.waiting_bytes >= compaction_due_bytes);
 }
@@ -96,10 +102,12 @@ result<void> log_compactor::replace(shard_id shard, std::vector<log_entry> batch
 std::size_t log_compactor::run_shard(shard_id shard, std::unique_lock<std::mutex>& lock) {
   auto& state = shards_[shard.value];
   state.waiting_bytes = 0;
-  const auto merge_through = state.merge_through;
   lock.unlock();
   const auto done = [&] {
     const auto exclusive = exclude();
+    lock.lock();
+    const auto merge_through = state.merge_through;  // reset() may have come first
+    lock.unlock();
     return step(shard, merge_through);
   }();
   // Only this thread uses is_stalled. A journal that has failed or is closed reports that by itself.

@@ -29,6 +29,8 @@ class log_compactor {
   void allow(shard_id shard, log_index through);
   /// Called by the writer when a batch is durable.
   void on_appended(shard_id shard, std::size_t size_bytes);
+  /// Forgets the progress of a shard whose log is empty again. The caller holds exclude().
+  void reset(shard_id shard);
   /// As journal::replace().
   result<void> replace(shard_id shard, std::vector<log_entry> batches);
   /// Other code that changes stored batches must hold this lock.

@@ -10,6 +10,7 @@
 //   o                                  identity of the log
 //   g                                  {generation u64}, see rocks_store.cpp
 //   c                                  {last table number u32}
+//   r                                  nothing; keys of a dropped shard may be left under range deletions
 #include "storage/rocks/derived_db.hpp"
 
 #include <rocksdb/listener.h>
@@ -18,7 +19,9 @@
 
 #include "storage/coding.hpp"
 #include "storage/rocks/background_watch.hpp"
+#include "storage/rocks/bounded_iterator.hpp"
 #include "storage/rocks/files/file_system.hpp"
+#include "storage/rocks/files/rewrite.hpp"
 #include "storage/rocks/options.hpp"
 #include "storage/rocks/status.hpp"
 
@@ -26,6 +29,7 @@ namespace bv::storage {
 namespace {
 
 constexpr char applied_mark = 'w', snapshot_mark = 'a';
+constexpr const char* dropped_mark_key = "r";
 
 bytes mark_key(char kind, shard_id shard) {
   bytes key(1, kind);
@@ -63,14 +67,18 @@ class derived_db::listener final : public rocksdb::EventListener {
   derived_db& owner_;
 };
 
-derived_db::derived_db(std::uint16_t shards) : durable_(shards) {}
+derived_db::derived_db(const store_options& options)
+    : durable_(options.shards),
+      reclaims_(reclaims_space(options)),
+      reclaimer_([this](std::atomic<bool>& is_stopping) { return reclaim_dropped_shards(is_stopping); },
+                 options.on_note) {}
 
-derived_db::~derived_db() = default;
+derived_db::~derived_db() { reclaimer_.stop(); }
 
 result<std::unique_ptr<derived_db>> derived_db::open(const std::string& folder, const store_options& how) {
   const file_access with{how.seam, how.cipher};
   BV_TRY(check_at_rest(folder, with.cipher.get()));
-  std::unique_ptr<derived_db> opened(new derived_db(how.shards));
+  std::unique_ptr<derived_db> opened(new derived_db(how));
   opened->env_ = make_env(with);
   auto options = derived_database_options(opened->env_.get());
   // What is not durable yet is replayed from the log.
@@ -106,7 +114,48 @@ result<void> derived_db::load_marks() {
     BV_ASSIGN(const auto newest_snapshot, load_mark(snapshot_mark, shard_id{i}));
     ahead_.push_back(std::max(durable_[i], newest_snapshot));
   }
+  std::string value;
+  has_dropped_ = !db_->Get({}, dropped_mark_key, &value).IsNotFound();
+  if (has_dropped_ && reclaims_) reclaimer_.request();
   return {};
+}
+
+result<void> derived_db::drop_shard(shard_id shard) {
+  rocksdb::WriteBatch batch;
+  for (const char kind : {'e', 'h', 'l', 's', 't'})
+    batch.DeleteRange(mark_key(kind, shard), mark_key(kind, shard.next()));
+  for (const char kind : {applied_mark, snapshot_mark}) batch.Delete(mark_key(kind, shard));
+  batch.Put(dropped_mark_key, "");
+  rocksdb::WriteOptions durably;
+  durably.sync = true;
+  const std::lock_guard dropping(dropping_);
+  has_dropped_ = true;
+  BV_TRY(write(batch, durably));
+  if (reclaims_) reclaimer_.request();
+  const std::lock_guard lock(mutex_);
+  std::erase_if(marks_, [shard](const mark& pending) { return pending.shard == shard; });
+  durable_.at(shard.value) = ahead_.at(shard.value) = {};
+  return {};
+}
+
+rocksdb::ReadOptions derived_db::shard_walk_options() const {
+  return has_dropped_ ? rocksdb::ReadOptions{} : walk_options();
+}
+
+/// Compacts all keys, because the shard's tables have been dropped too.
+result<void> derived_db::reclaim_dropped_shards(std::atomic<bool>& is_stopping) {
+  constexpr std::uint64_t reserve_bytes = std::uint64_t{8} << 20;
+  constexpr const char* doing = "can't compact the derived store";
+  BV_TRY(checked(check_space_for_rewrite(*db_, db_->DefaultColumnFamily(), reserve_bytes), doing));
+  rocksdb::CompactRangeOptions options;
+  options.exclusive_manual_compaction = false;
+  options.canceled = &is_stopping;
+  BV_TRY(checked(db_->CompactRange(options, nullptr, nullptr), doing));
+  const std::lock_guard dropping(dropping_);
+  if (reclaimer_.is_requested()) return {};
+  rocksdb::WriteBatch batch;
+  batch.Delete(dropped_mark_key);
+  return write_ahead(batch);
 }
 
 void derived_db::set_hooks(hooks told) {

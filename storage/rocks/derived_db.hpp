@@ -14,6 +14,7 @@
 
 #include "base/result.hpp"
 #include "storage/rocks/files/file_system.hpp"
+#include "storage/rocks/files/reclaimer.hpp"
 #include "storage/store.hpp"
 
 namespace bv::storage {
@@ -51,6 +52,12 @@ class derived_db {
   /// Adds that there is a snapshot of the shard as of `index`.
   static void put_snapshot_mark(rocksdb::WriteBatch& batch, shard_id shard, log_index index);
 
+  /// Removes the shard's keys and marks durably, and reclaims their space in the background. Nothing else may write
+  /// the shard meanwhile.
+  result<void> drop_shard(shard_id shard);
+  /// For iterators over the keys of a shard: walk_options(), unless keys of a dropped shard may be left.
+  [[nodiscard]] rocksdb::ReadOptions shard_walk_options() const;
+
   /// What the last start found, or a flush has made durable since.
   log_index durable_through(shard_id shard) const;
   /// Of the log up to there something was in the database when it was opened: durable_through, or further.
@@ -70,7 +77,8 @@ class derived_db {
 
  private:
   class listener;
-  explicit derived_db(std::uint16_t shards);
+  explicit derived_db(const store_options& options);
+  result<void> reclaim_dropped_shards(std::atomic<bool>& is_stopping);
   void flushed(rocksdb::SequenceNumber through);
   void failed(const error& why);
   result<void> load_marks();
@@ -92,6 +100,10 @@ class derived_db {
   std::vector<log_index> ahead_;
   std::atomic<bool> stuck_{false};
   std::atomic<std::uint64_t> table_rows_written_{0};
+  const bool reclaims_;
+  std::atomic<bool> has_dropped_{false};
+  std::mutex dropping_;
+  reclaimer reclaimer_;
   std::unique_ptr<rocksdb::Env> env_;
   std::unique_ptr<rocksdb::DB> db_;  ///< last: its threads use the rest
 };

@@ -6,6 +6,7 @@
 //   p {shard BE16}             {first index kept u64}
 //   k {shard BE16}             {last compressed index u64}
 //   c {shard BE16} {name}      {offset u64}
+//   r                          nothing; the space of a dropped shard has not been reclaimed yet
 #include "storage/rocks/log_db.hpp"
 
 #include "storage/batch.hpp"

@@ -90,6 +90,9 @@ class log_db {
   /// `from` is not within a range record.
   void erase_from(shard_id shard, log_index from);
   void drop_before(shard_id shard, log_index old_first, log_index first);
+  /// Removes all batches, and records that their space is to be reclaimed until forget_dropped_shards().
+  void drop_shard(shard_id shard);
+  void forget_dropped_shards();
   /// After a failure no write may follow, and what was in this commit is not in the log at the next start;
   /// the error's message says so if that could not be ensured.
   result<void> write(bool sync);
@@ -109,6 +112,11 @@ class log_db {
   result<void> reclaim(shard_id shard, log_index until);
   /// The same for all shards.
   result<void> reclaim_all();
+  [[nodiscard]] bool has_dropped_shards() const;
+  /// Rewrites the files that have batches of dropped shards. Takes a while. Any thread.
+  result<void> reclaim_dropped_shards(std::atomic<bool>& is_stopping);
+  /// Of the shard's batches as they are stored, from a sample of a few dozen reads. Any thread.
+  [[nodiscard]] std::uint64_t estimate_size_bytes(shard_id shard) const;
   /// Of its file system; the maximum if that does not report it.
   [[nodiscard]] std::uint64_t free_bytes() const;
   /// As journal::scrub(). Any thread.
@@ -144,6 +152,10 @@ class log_db {
   result<void> load_compacted();
   void set_compacted(shard_id shard, log_index through);
   void mark_format_for(bytes_view stored);
+  void mark_format();
+  /// A compaction that meets a corrupt batch makes the database read-only, so a rewrite calls this first.
+  result<void> read_all_batches(const std::atomic<bool>* is_stopping = nullptr);
+  result<void> rewrite_blobs();
   result<void> compact_keys(const rocksdb::Slice* from, const rocksdb::Slice* until);
   /// At the last batch, if there is any. After a range was deleted RocksDB 7.8 may end early when it
   /// can't read something, and say that all is well: an end counts only when check_end() has proven it.

@@ -19,15 +19,15 @@ result<std::optional<entity_row>> stored_row(rocksdb::DB& db, shard_id shard, co
   return status.ok() && decode_row(value, row) ? std::optional(std::move(row)) : std::nullopt;
 }
 
-result<void> remove_through(rocksdb::DB& db, rocksdb::WriteBatch& batch, shard_id shard, const entity_key& entity,
+result<void> remove_through(derived_db& db, rocksdb::WriteBatch& batch, shard_id shard, const entity_key& entity,
                             const entity_row& row, log_index through) {
   if (row.last <= through) {
     for (const char kind : {'e', 's', 'l'}) batch.Delete(row_key(kind, shard, entity.text()));
     if (row.wake.ns != 0) batch.Delete(timer_key(shard, row.wake, entity.text()));
   }
   if (row.version < waypoint_events) return {};
-  bounded_iterator at(db, db.DefaultColumnFamily(), waypoint_key(shard, entity, 0),
-                      waypoint_key(shard, entity, std::numeric_limits<std::uint64_t>::max()), walk_options());
+  bounded_iterator at(db.db(), db.db().DefaultColumnFamily(), waypoint_key(shard, entity, 0),
+                      waypoint_key(shard, entity, std::numeric_limits<std::uint64_t>::max()), db.shard_walk_options());
   for (at.SeekToFirst(); at.Valid() && decoder(at.value().ToStringView()).varint() <= through.value; at.Next())
     batch.Delete(at.key());
   return checked(at.status(), "can't read the waypoints of " + entity.text());
@@ -43,7 +43,7 @@ result<void> rocks_derived::remove_outdated(shard_id shard, const std::vector<co
     if (update->is_first ? update->entity.type() != expiring_type : !may_leave_timer(*update)) continue;
     BV_ASSIGN(const auto row, stored_row(db_->db(), shard, update->entity));
     if (row && update->is_first)
-      BV_TRY(remove_through(db_->db(), expired, shard, update->entity, *row, row->last));
+      BV_TRY(remove_through(*db_, expired, shard, update->entity, *row, row->last));
     else if (row && row->wake.ns != 0 && row->wake != update->wake_after)
       timers.Delete(timer_key(shard, row->wake, update->entity.text()));
   }
@@ -59,12 +59,25 @@ result<void> rocks_derived::prune(shard_id shard, std::span<const entity_key> en
     rocksdb::WriteBatch batch;
     for (const auto& entity : entities) {
       BV_ASSIGN(const auto row, stored_row(db_->db(), shard, entity));
-      if (row) BV_TRY(remove_through(db_->db(), batch, shard, entity, *row, through));
+      if (row) BV_TRY(remove_through(*db_, batch, shard, entity, *row, through));
     }
     if (batch.Count() == 0) return {};
     BV_TRY(db_->write_ahead(batch));
   }
   return checked(db_->db().SyncWAL(), "can't write the derived store");
+}
+
+result<void> rocks_derived::drop_shard(shard_id shard) {
+  const std::lock_guard only(drain_mutex_);
+  BV_TRY(db_->drop_shard(shard));
+  auto& staged = *stages_.at(shard.value);
+  const std::lock_guard lock(staged.mutex);
+  staged.fresh = {};
+  staged.draining = {};
+  staged.through = staged.written = {};
+  staged.size_bytes = 0;
+  staged.is_full = false;
+  return {};
 }
 
 result<void> rocks_derived::replace_snapshot(shard_id shard, const entity_key& entity, const snapshot& smaller) {

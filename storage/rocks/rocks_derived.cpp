@@ -301,7 +301,7 @@ result<std::vector<due_entity>> rocks_derived::due(shard_id shard, const due_ent
 
   const auto end = timer_key(shard, timestamp{until.ns + (until.ns != INT64_MAX)}, {});
   const rocksdb::Slice bound(end);
-  auto options = walk_options();
+  auto options = db_->shard_walk_options();
   options.iterate_upper_bound = &bound;
   const std::unique_ptr<rocksdb::Iterator> at(db_->db().NewIterator(options));
   std::size_t stored = 0;
@@ -339,7 +339,7 @@ result<std::vector<entity_key>> rocks_derived::keys_with(shard_id shard, std::st
   BV_TRY(drain(shard));
   const auto prefix = row_key('e', shard, {}) + std::string(key_prefix);
   const auto start = prefix + std::string(after);
-  const std::unique_ptr<rocksdb::Iterator> at(db_->db().NewIterator(walk_options()));
+  const std::unique_ptr<rocksdb::Iterator> at(db_->db().NewIterator(db_->shard_walk_options()));
   std::vector<entity_key> found;
   for (at->Seek(start); at->Valid() && found.size() < count_max; at->Next()) {
     const auto key = at->key().ToStringView();

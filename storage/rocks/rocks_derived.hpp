@@ -27,6 +27,7 @@ class rocks_derived final : public derived_store {
   [[nodiscard]] bool is_backlogged(shard_id shard) const override { return stages_.at(shard.value)->is_full; }
   result<void> prune(shard_id shard, std::span<const entity_key> entities, log_index through) override;
   result<void> replace_snapshot(shard_id shard, const entity_key& entity, const snapshot& smaller) override;
+  result<void> drop_shard(shard_id shard) override;
   result<std::optional<entity_row>> find(shard_id shard, const entity_key& entity) override;
   result<log_index> state_at(shard_id shard, const entity_key& entity) override;
   result<log_index> waypoint_at(shard_id shard, const entity_key& entity, std::uint64_t version) override;

@@ -8,6 +8,8 @@
 #include "base/threads/nonblocking.hpp"
 #include "storage/batch.hpp"
 #include "storage/compaction/ranges.hpp"
+#include "storage/cursors/history_key.hpp"
+#include "storage/directory/held_shards.hpp"
 #include "storage/log_rules.hpp"
 
 namespace bv::storage {
@@ -32,16 +34,20 @@ rocks_journal::rocks_journal(std::unique_ptr<log_db> db, std::shared_ptr<folder_
       db_(std::move(db)),
       durable_(options.durable),
       may_compact_(options.format_max >= 2),
+      reclaims_(reclaims_space(options)),
       on_commit_(options.on_commit),
       on_note_(options.on_note),
       listeners_(options.shards),
       outcome_(options.shards),
       compactor_(
           *db_, [this](const log_edit& edit, bool sync) { return change([&](log_db& log) { log.apply(edit); }, sync); },
-          options.on_note) {
+          options.on_note),
+      reclaimer_([this](std::atomic<bool>& is_stopping) { return reclaim_dropped_shards(is_stopping); },
+                 options.on_note) {
   for (std::uint16_t i = 0; i < options.shards; ++i) appended_.push_back(db_->bounds(shard_id{i}).last);
   writer_ = std::thread([this] { run_writer(); });
   if (durable_ == durability::os) syncer_ = std::thread([this] { run_syncer(); });
+  if (reclaims_ && db_->has_dropped_shards()) reclaimer_.request();
 }
 
 rocks_journal::~rocks_journal() { close(); }
@@ -136,6 +142,42 @@ result<void> rocks_journal::drop_prefix(shard_id shard, log_index through) {
   return db_->reclaim(shard, limit.next());
 }
 
+result<void> rocks_journal::drop_shard(shard_id shard) {
+  if (!may_compact_)
+    return failure(error_kind::conflict, "config_value",
+                   "a node cannot drop its copy of a shard in data format 1: remove the setting, and restart the node",
+                   "[storage] format");
+  const auto exclusive = compactor_.exclude();
+  const auto before = db_->bounds(shard);
+  {
+    const std::lock_guard lock(mutex_);
+    BV_ASSERT(failed_ || appended_.at(shard.value) == before.last, "a shard is dropped with appends in flight");
+  }
+  BV_TRY(note_dropped_end(*this, shard));
+  BV_TRY(change([](log_db&) {}));
+  BV_ASSIGN(const auto cursors, db_->cursors(is_dropped_with_shard, history_prefix));
+  BV_TRY(change([&](log_db& db) {
+    ++drops_;
+    db.drop_shard(shard);
+    for (const auto& cursor : cursors)
+      if (cursor.shard == shard) db.erase_cursor(cursor.subscription, shard);
+    if (reclaims_) reclaimer_.request();
+  }));
+  compactor_.reset(shard);
+  const std::lock_guard lock(mutex_);
+  appended_[shard.value] = {};
+  return {};
+}
+
+result<void> rocks_journal::reclaim_dropped_shards(std::atomic<bool>& is_stopping) {
+  BV_TRY(db_->reclaim_dropped_shards(is_stopping));
+  return change(
+      [this](log_db& db) {
+        if (!reclaimer_.is_requested()) db.forget_dropped_shards();
+      },
+      false);
+}
+
 result<std::vector<log_entry>> rocks_journal::read(shard_id shard, log_index from, std::size_t size_bytes_max) {
   auto page = db_->read(shard, from, size_bytes_max);
   if (page || !is_corruption(page.error())) return page;
@@ -147,7 +189,9 @@ result<std::vector<log_entry>> rocks_journal::read(shard_id shard, log_index fro
 }
 
 result<log_index> rocks_journal::find(shard_id shard, event_offset offset) {
+  const auto drops = drops_.load();
   auto found = db_->find(shard, offset);
+  if (!found && drops != drops_) found = db_->find(shard, offset);  // the batches were dropped during the search
   if (!found && is_corruption(found.error())) tell_of_corruption(shard, {}, found.error());
   return found;
 }
@@ -286,6 +330,7 @@ void rocks_journal::close() {
   wake_syncer_.notify_one();
   wake_watcher_.notify_one();
   compactor_.stop();
+  reclaimer_.stop();
   writer_.join();
   if (watcher_.joinable()) watcher_.join();
   if (syncer_.joinable()) syncer_.join();

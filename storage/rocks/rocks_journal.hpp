@@ -15,6 +15,7 @@
 
 #include "storage/rocks/compactor.hpp"
 #include "storage/rocks/files/folder_lock.hpp"
+#include "storage/rocks/files/reclaimer.hpp"
 #include "storage/rocks/log_db.hpp"
 
 namespace bv::storage {
@@ -31,6 +32,7 @@ class rocks_journal final : public journal {
   void expect(int change) override;
   result<void> truncate_suffix(shard_id shard, log_index from) override;
   result<void> drop_prefix(shard_id shard, log_index through) override;
+  result<void> drop_shard(shard_id shard) override;
   result<std::vector<log_entry>> read(shard_id shard, log_index from, std::size_t size_bytes_max) override;
   result<log_index> find(shard_id shard, event_offset offset) override;
   log_bounds bounds(shard_id shard) const override;
@@ -86,6 +88,7 @@ class rocks_journal final : public journal {
   };
 
   result<void> change(std::function<void(log_db&)> add, bool sync = true);
+  result<void> reclaim_dropped_shards(std::atomic<bool>& is_stopping);
   void run_writer();
   void run_syncer();
   work next_work();
@@ -101,7 +104,7 @@ class rocks_journal final : public journal {
   std::shared_ptr<folder_lock> lock_;
   std::unique_ptr<log_db> db_;
   const durability durable_;
-  const bool may_compact_;
+  const bool may_compact_, reclaims_;
   const std::function<void(const commit_stats&)> on_commit_;
   const std::function<void(const std::string&)> on_note_;
 
@@ -125,7 +128,9 @@ class rocks_journal final : public journal {
   duration usual_write_{};          ///< the writer's own: a moving average
   commit_stats stats_;              ///< the writer's own
   std::vector<log_index> outcome_;  ///< the writer's own: by shard, what a commit's listener is told
+  std::atomic<std::uint64_t> drops_{0};
   log_compactor compactor_;
+  reclaimer reclaimer_;
   std::thread writer_, syncer_, watcher_;
 };
 

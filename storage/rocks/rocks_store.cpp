@@ -3,6 +3,7 @@
 #include <filesystem>
 
 #include "storage/coding.hpp"
+#include "storage/directory/held_shards.hpp"
 #include "storage/directory/restored_part.hpp"
 #include "storage/replay.hpp"
 #include "storage/rocks/derived_db.hpp"
@@ -77,6 +78,11 @@ result<std::shared_ptr<derived_db>> open_derived(const store_options& options, l
     const auto mark = db->ahead_through(shard_id{i});
     const auto last = log.bounds(shard_id{i}).last;
     if (mark <= last) continue;
+    BV_ASSIGN(const auto fed, log.read_cursor(feed_cursor, shard_id{i}));
+    if (fed.value != 0) {  // the node stopped in the middle of a drop
+      BV_TRY(db->drop_shard(shard_id{i}));
+      continue;
+    }
     // With "os" a power cut may take the end of the log; with "fsync" nothing may.
     if (options.durable == durability::fsync)
       return failure(error_kind::internal, "journal_corrupt",
@@ -138,6 +144,7 @@ result<store> open_checked_store(const store_options& options, folder_lock lock,
   if (options.opener && !survey.facts.member) {  // earlier releases did not mark a member's log
     BV_ASSIGN(survey.facts.log_is_replicated, log->has_votes());
     BV_TRY(check_opening(survey.facts, *options.opener));
+    BV_TRY(check_holds_all_shards(*log, log->shards()));
   }
   auto opened_log =
       std::make_unique<rocks_journal>(std::move(log), std::make_shared<folder_lock>(std::move(lock)), options);

@@ -33,7 +33,8 @@ result<log_index> rocks_derived::waypoint_at(shard_id shard, const entity_key& e
     }
   }
   bounded_iterator at(db_->db(), db_->db().DefaultColumnFamily(), waypoint_key(shard, entity, version),
-                      waypoint_key(shard, entity, std::numeric_limits<std::uint64_t>::max()), walk_options());
+                      waypoint_key(shard, entity, std::numeric_limits<std::uint64_t>::max()),
+                      db_->shard_walk_options());
   at.SeekToFirst();
   BV_TRY(checked(at.status(), "can't read the waypoints of " + entity.text()));
   return at.Valid() ? log_index{decoder(at.value().ToStringView()).varint()} : nearest;

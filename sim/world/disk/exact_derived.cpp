@@ -22,6 +22,7 @@ class exact_derived final : public storage::derived_store {
   result<void> replace_snapshot(shard_id id, const entity_key& entity, const storage::snapshot& smaller) override {
     return behind_->replace_snapshot(id, entity, smaller);
   }
+  result<void> drop_shard(shard_id shard) override { return behind_->drop_shard(shard); }
   result<std::optional<storage::entity_row>> find(shard_id shard, const entity_key& entity) override {
     return behind_->find(shard, entity);
   }

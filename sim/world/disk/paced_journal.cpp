@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "base/assert.hpp"
+
 namespace bv::sim {
 
 using storage::log_index;
@@ -122,6 +124,13 @@ result<void> paced_journal::repair(shard_id shard, std::vector<storage::log_entr
 }
 result<void> paced_journal::drop_prefix(shard_id shard, log_index through) {
   return behind_->drop_prefix(shard, through);
+}
+result<void> paced_journal::drop_shard(shard_id shard) {
+  if (gone_) return failure(error_kind::unavailable, "journal_closed", "the node is gone");
+  BV_ASSERT(quiet(shard), "a shard is dropped with appends in flight");
+  BV_TRY(behind_->drop_shard(shard));
+  if (with_.dropped) with_.dropped(shard);
+  return {};
 }
 result<void> paced_journal::replace(shard_id shard, std::vector<storage::log_entry> batches) {
   return gone_ ? result<void>{} : behind_->replace(shard, std::move(batches));

@@ -27,7 +27,7 @@ class paced_journal final : public storage::journal, private storage::journal_li
   /// `begin_write` is called when a write is to begin; whoever gets it calls finish_write() or
   /// abandon_write() later. `written` sees each batch once it is on the disk, before anybody is
   /// told; `noted` each cursor, when it is written, and `truncated` where a log is to be cut.
-  /// `appended` sees each batch when it is queued.
+  /// `appended` sees each batch when it is queued, and `dropped` each shard whose log has been removed.
   struct hooks {
     std::function<void()> begin_write;
     std::function<void(storage::shard_id, storage::log_index, bytes_view)> written;
@@ -35,6 +35,7 @@ class paced_journal final : public storage::journal, private storage::journal_li
     std::function<void(storage::shard_id, storage::log_index from)> truncated = {};
     std::function<void(storage::shard_id, storage::log_index, bytes_view)> appended = {};
     std::function<void()> destroyed = {};
+    std::function<void(storage::shard_id)> dropped = {};
   };
   paced_journal(std::unique_ptr<storage::journal> behind, hooks with);
   ~paced_journal() override;
@@ -55,6 +56,8 @@ class paced_journal final : public storage::journal, private storage::journal_li
   result<void> truncate_suffix(storage::shard_id shard, storage::log_index from) override;
   result<void> drop_prefix(storage::shard_id shard, storage::log_index through) override;
   /// Takes no time of the world's.
+  result<void> drop_shard(storage::shard_id shard) override;
+  /// Likewise.
   result<void> replace(storage::shard_id shard, std::vector<storage::log_entry> batches) override;
   void allow_compaction(storage::shard_id shard, storage::log_index through) override {
     if (!gone_) behind_->allow_compaction(shard, through);

@@ -158,11 +158,15 @@ log_index log_db::compacted(shard_id shard) const {
 
 unsigned log_db::stored_format() const { return look_at(shard_id{0}, format_mark_index).IsNotFound() ? 1 : 2; }
 
-/// Releases of data format 1 take this for the last batch of shard 0, and fail with `journal_format_unknown`.
 void log_db::mark_format_for(bytes_view stored) {
   const bool is_range = stored.size() > sizeof layout::batch_magic &&
                         static_cast<std::uint8_t>(stored[sizeof layout::batch_magic]) == layout::range_format;
-  if (!(is_range || is_compressed_block(stored)) || std::exchange(has_format_mark_, true)) return;
+  if (is_range || is_compressed_block(stored)) mark_format();
+}
+
+/// Releases of data format 1 take this for the last batch of shard 0, and fail with `journal_format_unknown`.
+void log_db::mark_format() {
+  if (std::exchange(has_format_mark_, true)) return;
   bytes mark(layout::header_size, '\0');
   layout::write_header(mark, {layout::range_format, {}, format_mark_index, {}, {}, 0, 0, 0});
   pending_.Put(batches_, batch_key(shard_id{0}, format_mark_index), mark);

@@ -1,6 +1,5 @@
 // How a commit reaches the journal's database, and the disk.
 #include "base/mutation.hpp"
-#include "storage/rocks/bounded_iterator.hpp"
 #include "storage/rocks/files/rewrite.hpp"
 #include "storage/rocks/files/wal.hpp"
 #include "storage/rocks/log_db.hpp"
@@ -20,19 +19,6 @@ bool mostly_garbage(rocksdb::DB& db, rocksdb::ColumnFamilyHandle* batches) {
     garbage_bytes += file.garbage_blob_bytes;
   }
   return garbage_bytes >= garbage_bytes_min && garbage_bytes > total_bytes / 2;
-}
-
-/// A blob file has batches of all shards, and one that stays keeps the whole file. This copies those that stay, which
-/// costs less than writing the garbage did.
-result<void> rewrite_blobs(rocksdb::DB& db, rocksdb::ColumnFamilyHandle* batches) {
-  // A compaction that meets a corrupt batch makes the database read-only, so all of them are read first.
-  auto reading = walk_options();
-  reading.fill_cache = false;
-  std::unique_ptr<rocksdb::Iterator> batch(db.NewIterator(reading, batches));
-  for (batch->SeekToFirst(); batch->Valid();) batch->Next();
-  BV_TRY(checked(batch->status(), "can't read the batches that stay"));
-  batch.reset();
-  return checked(rewrite_all_files(db, batches), "can't reclaim dropped batches");
 }
 
 }  // namespace
@@ -136,7 +122,14 @@ result<void> log_db::compact_keys(const rocksdb::Slice* from, const rocksdb::Sli
   rocksdb::CompactRangeOptions options;
   options.exclusive_manual_compaction = false;
   BV_TRY(checked(db_->CompactRange(options, batches_, from, until), "can't reclaim dropped batches"));
-  return mostly_garbage(*db_, batches_) ? rewrite_blobs(*db_, batches_) : result<void>{};
+  return mostly_garbage(*db_, batches_) ? rewrite_blobs() : result<void>{};
+}
+
+/// A blob file has batches of all shards, and one that stays keeps the whole file. This copies those that stay, which
+/// costs less than writing the garbage did.
+result<void> log_db::rewrite_blobs() {
+  BV_TRY(read_all_batches());
+  return checked(rewrite_all_files(*db_, batches_), "can't reclaim dropped batches");
 }
 
 std::uint64_t log_db::free_bytes() const {
@@ -149,7 +142,7 @@ result<void> log_db::scrub() {
   BV_TRY(flush());
   BV_TRY(checked(check_space_for_rewrite(*db_, batches_), "can't rewrite the journal"));
   BV_TRY(checked(rewrite_all_files(*db_, meta_), "can't rewrite the cursors"));
-  return rewrite_blobs(*db_, batches_);
+  return rewrite_blobs();
 }
 
 }  // namespace bv::storage

@@ -9,6 +9,7 @@
 #include "protocols/cluster/certificates/whole_file.hpp"
 #include "storage/backup/files.hpp"
 #include "storage/coding.hpp"
+#include "storage/directory/held_shards.hpp"
 #include "storage/log_rules.hpp"
 #include "storage/replay.hpp"
 #include "tools/server/node/data_folder/stored_contracts.hpp"
@@ -82,7 +83,7 @@ result<bool> describes_log_since(const described_types& types, storage::decoder 
   for (std::uint16_t number = 0; number < shards; ++number) {
     const storage::shard_id shard{number};
     auto next = storage::log_index{ends.varint()}.next();
-    if (!ends.ok || !log.bounds(shard).sound) return false;
+    if (!ends.ok || !log.bounds(shard).sound || !storage::holds_shard(log, shard).value_or(false)) return false;
     while (next <= log.bounds(shard).last) {
       BV_ASSIGN(const auto page, log.read(shard, next, storage::log_page_size_bytes));
       bool described = !page.empty();

@@ -11,7 +11,7 @@ runtime_sources = files(
   'flight_recorder.cpp', 'mailed_actor.cpp', 'metrics.cpp', 'random.cpp', 'send_all.cpp',
   'user_code.cpp',
   'cluster/bootstrap.cpp', 'cluster/ephemeral_channel.cpp', 'cluster/features.cpp', 'cluster/heartbeat.cpp',
-  'cluster/level_watch.cpp',
+  'cluster/level_watch.cpp', 'cluster/members_evolve.cpp',
   'cluster/members.cpp', 'cluster/membership.cpp', 'cluster/placement.cpp', 'cluster/replica_reconciler.cpp',
   'entities/companion.cpp', 'entities/entity.cpp', 'entities/live_entities.cpp', 'entities/remembered.cpp',
   'entities/decided_events.cpp', 'entities/deletion.cpp', 'entities/remote_type.cpp', 'entities/upcast.cpp',

@@ -68,6 +68,8 @@ struct environment {
   std::function<std::string()> region_report = {};
   /// The node's disk use, as JSON. Null: there is no data directory. Threads: any, once the node serves; blocks.
   std::function<result<std::string>()> usage_report = {};
+  /// Where the shards are, as JSON. Null: the node is alone. Threads: any, once the node serves; asks other nodes.
+  std::function<result<std::string>()> placement_report = {};
   std::vector<std::string> apps = {};  ///< the applications that are on (`[node] apps`)
   /// Prefixes of the principals that applications authenticate. No external issuer may assert such a principal.
   std::vector<std::string> reserved_principal_prefixes = {};

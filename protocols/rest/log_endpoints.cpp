@@ -251,5 +251,14 @@ std::unique_ptr<endpoint> make_region_endpoint(const environment& around, std::f
 std::unique_ptr<endpoint> make_usage_endpoint(const environment& around, std::function<result<std::string>()> report) {
   return std::make_unique<usage_endpoint>(around, std::move(report));
 }
+std::unique_ptr<endpoint> make_placement_endpoint(const environment& around,
+                                                  std::function<result<std::string>()> report) {
+  if (!report)
+    report = []() -> result<std::string> {
+      return failure(error_kind::not_found, "not_in_a_cluster",
+                     "the node is not in a cluster: its config has no seeds");
+    };
+  return std::make_unique<usage_endpoint>(around, std::move(report));
+}
 
 }  // namespace bv::rest

@@ -33,5 +33,8 @@ std::unique_ptr<endpoint> make_region_endpoint(const environment& around, std::f
 
 /// GET /api/bv/usage, with the same permission. `report` runs on a worker thread.
 std::unique_ptr<endpoint> make_usage_endpoint(const environment& around, std::function<result<std::string>()> report);
+/// GET /api/bv/placement, likewise.
+std::unique_ptr<endpoint> make_placement_endpoint(const environment& around,
+                                                  std::function<result<std::string>()> report);
 
 }  // namespace bv::rest

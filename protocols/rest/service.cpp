@@ -65,6 +65,8 @@ result<void> service::serve(edge::door& in) {
   BV_TRY(parts_->add_common_routes(routes));
   BV_TRY(routes.add(method::get, "/api/bv/region", make_region_endpoint(parts_->around, around_.region_report)));
   BV_TRY(routes.add(method::get, "/api/bv/usage", make_usage_endpoint(parts_->around, around_.usage_report)));
+  BV_TRY(
+      routes.add(method::get, "/api/bv/placement", make_placement_endpoint(parts_->around, around_.placement_report)));
   BV_TRY(add_read_model_routes(routes, parts_->around));
   BV_TRY(add_run_routes(routes, parts_->around, bounds.stream_buffer_bytes_max));
   BV_TRY(add_inspection_routes(routes, parts_->around));

@@ -28,6 +28,7 @@ struct node_hello {
   std::uint64_t members_version = 0;  ///< how much of the cluster's membership it knows; see membership
   bool has_log = false;               ///< its logs are not empty; means something while it belongs to no cluster
   storage::restored_part part = {};   ///< likewise
+  std::string zone = {};              ///< `[node] zone`; empty if it has none
   friend bool operator==(const node_hello&, const node_hello&) = default;
 };
 

@@ -14,10 +14,6 @@
 
 namespace bv::runtime::members {
 
-// Found by typed_aggregate, through the types' namespace.
-result<std::vector<event>> decide(const state& now, const command& asked, const context& about);
-void evolve(state& now, const event& happened);
-
 namespace {
 
 using decision = result<std::vector<event>>;
@@ -95,8 +91,9 @@ class story {
   std::vector<event> events_;
 };
 
-void let_in(story& of, const identity& who) {
-  of.add(joined{who, of.at()});
+void let_in(story& of, identity who) {
+  if (!knows_zones(of.now())) who.zone.clear();
+  of.add(joined{std::move(who), of.at()});
   if (!of.now().balancing) of.add(balancing{true, of.at()});
 }
 
@@ -110,6 +107,15 @@ result<void> check_newcomer(const state& now, const identity& who, std::uint64_t
   return {};
 }
 
+/// The groups still begin with bootstrap_voters(), because the charter has no zones.
+void place_by_zone(founded& fact) {
+  state planned;
+  evolve(planned, fact);
+  const auto places = zoned_places(std::move(planned));
+  for (std::size_t i = 0; i < places.size(); ++i)
+    if (places[i].voters != fact.shards[i].voters) fact.shards[i] = {.voters = places[i].voters, .settled = false};
+}
+
 decision on(const state& now, const found& wish, const context& about) {
   // A log that was restored tells of a cluster that is no more.
   if (!now.nodes.empty() && now.cluster == wish.cluster) return std::vector<event>{};
@@ -119,7 +125,15 @@ decision on(const state& now, const found& wish, const context& about) {
   for (const auto& one : wish.founders) ids.push_back(one.id);
   for (std::uint16_t i = 0; i < wish.shards; ++i)
     fact.shards.push_back({.voters = bootstrap_voters(i, wish.replicas, ids), .revision = 0, .settled = !wish.history});
-  return std::vector<event>{std::move(fact)};
+  const auto is_current = [](const identity& who) { return who.feature_level >= level_of(feature::partial_copies); };
+  if (!std::ranges::all_of(fact.nodes, is_current)) {
+    for (auto& who : fact.nodes) who.zone.clear();
+    return std::vector<event>{std::move(fact)};
+  }
+  if (std::ranges::any_of(fact.nodes, [](const identity& who) { return !who.zone.empty(); })) place_by_zone(fact);
+  std::vector<event> events{std::move(fact)};
+  if (wish.partial) events.emplace_back(copies_changed{true, about.now});
+  return events;
 }
 
 decision on(const state& now, const join& wish, const context& about) {
@@ -190,8 +204,11 @@ decision on(const state& now, const set_replicas& cmd, const context& ctx) {
                                          " replicas of each shard: add nodes with `bv admin join` first");
   if (cmd.replicas < now.replicas && !cmd.fewer_replicas)
     return rejected("fewer_replicas", "going from " + std::to_string(now.replicas) + " to " +
-                                          std::to_string(cmd.replicas) +
-                                          " replicas can reduce fault tolerance: pass --fewer-replicas to confirm");
+                                          std::to_string(cmd.replicas) + " replicas can reduce fault tolerance" +
+                                          (!now.partial        ? ""
+                                           : cmd.replicas == 1 ? ", and deletes all but one copy of each shard"
+                                                               : ", and deletes copies") +
+                                          ": pass --fewer-replicas to confirm");
   story change(now, ctx.now);
   change.add(replicas_changed{cmd.replicas, ctx.now});
   if (!now.balancing) change.add(balancing{true, ctx.now});
@@ -200,11 +217,7 @@ decision on(const state& now, const set_replicas& cmd, const context& ctx) {
 
 decision on(const state& now, const set_copies& cmd, const context& ctx) {
   if (cmd.partial == now.partial) return std::vector<event>{};
-  for (const auto& member : now.nodes)
-    if (member.feature_level < level_of(feature::partial_copies))
-      return failure(error_kind::unavailable, "cluster_upgrading",
-                     "node " + member.name +
-                         " is not known to support partial copies: upgrade it, or retry if it has just started");
+  BV_TRY(check_supports_partial_copies(now));
   return std::vector<event>{copies_changed{cmd.partial, ctx.now}};
 }
 
@@ -226,24 +239,36 @@ decision on(const state& now, const prefer& wish, const context& about) {
 
 decision on(const state& now, const lose& wish, const context& about) {
   const auto* const who = find(now, wish.id);
-  // Without somebody to vote in its place it is better to go on counting on it.
-  if (!who || who->standing != standing::active || count_standing(now, standing::active) <= now.replicas)
-    return std::vector<event>{};
+  if (!who || who->standing != standing::active || !can_lose_node(now)) return std::vector<event>{};
   story of(now, about.now);
   of.add(stood{who->id, standing::lost, about.now});
   return std::move(of).end();
+}
+
+/// A node that was lost only has to catch up with its old shards. Any others would have to be copied.
+void return_votes(story& change, const state& before, std::uint64_t id) {
+  for (std::size_t i = 0; i < before.shards.size(); ++i) {
+    const auto& shard = before.shards[i];
+    const auto entry = std::ranges::find(shard.substitutes, id, &substitute::absent);
+    if (entry == shard.substitutes.end()) continue;
+    auto voters = shard.voters;
+    std::ranges::replace(voters, entry->voter, id);
+    change.add(placed{static_cast<std::uint16_t>(i), std::move(voters), change.at()});
+  }
 }
 
 decision on(const state& now, const regain& wish, const context& about) {
   const auto* const who = find(now, wish.id);
   if (!who) return std::vector<event>{};
   story of(now, about.now);
-  if (wish.feature_level != who->feature_level || wish.address != who->address)
-    of.add(described{wish.id, wish.feature_level, wish.address, about.now});
+  const auto& zone = knows_zones(now) ? wish.zone : who->zone;
+  if (wish.feature_level != who->feature_level || wish.address != who->address || zone != who->zone)
+    of.add(described{wish.id, wish.feature_level, wish.address, about.now, zone});
   if (who->standing == standing::lost) {
     of.add(stood{wish.id, standing::active, about.now});
-    if (!now.balancing) of.add(balancing{true, about.now});
+    return_votes(of, now, wish.id);
   }
+  if ((who->standing == standing::lost || zone != who->zone) && !now.balancing) of.add(balancing{true, about.now});
   return std::move(of).end();
 }
 
@@ -256,75 +281,6 @@ decision on(const state& now, const settle& wish, const context& about) {
   return std::move(of).end();
 }
 
-// --- What has happened -------------------------------------------------------------------------------------------
-
-void insert(state& into, const identity& who, timestamp at) {
-  node made{.id = who.id,
-            .name = who.name,
-            .address = who.address,
-            .standing = standing::active,
-            .feature_level = who.feature_level,
-            .since = at};
-  const auto where = std::ranges::upper_bound(into.nodes, made.name, {}, &node::name);
-  into.nodes.insert(where, std::move(made));
-}
-
-node* mutable_node(state& of, std::uint64_t id) {
-  const auto found = std::ranges::find(of.nodes, id, &node::id);
-  return found == of.nodes.end() ? nullptr : &*found;
-}
-
-/// Every group has to be looked at again.
-void unsettle(state& of) {
-  for (auto& shard : of.shards) {
-    ++shard.revision;
-    shard.settled = false;
-  }
-}
-
-void apply(state& to, const founded& fact) {
-  to = {};
-  to.cluster = fact.cluster;
-  to.replicas = fact.replicas;
-  to.shards = fact.shards;
-  for (const auto& one : fact.nodes) insert(to, one, fact.at);
-}
-void apply(state& to, const joined& fact) {
-  insert(to, fact.node, fact.at);
-  unsettle(to);
-}
-void apply(state& to, const stood& fact) {
-  auto* const who = mutable_node(to, fact.id);
-  if (!who) return;
-  who->standing = fact.standing;
-  who->since = fact.at;
-  if (fact.standing == standing::parting) unsettle(to);
-}
-void apply(state& to, const described& fact) {
-  auto* const who = mutable_node(to, fact.id);
-  if (!who) return;
-  who->feature_level = fact.feature_level;
-  who->address = fact.address;
-}
-void apply(state& to, const placed& fact) {
-  auto& shard = to.shards.at(fact.shard);
-  shard.voters = fact.voters;
-  ++shard.revision;
-  shard.settled = false;
-}
-void apply(state& to, const settled& fact) { to.shards.at(fact.shard).settled = true; }
-void apply(state& to, const balancing& fact) { to.balancing = fact.on; }
-void apply(state& to, const replicas_changed& fact) { to.replicas = fact.replicas; }
-void apply(state& to, const copies_changed& fact) {
-  to.partial = fact.partial;
-  unsettle(to);
-}
-void apply(state& to, const removed& fact) {
-  std::erase_if(to.nodes, [&](const node& one) { return one.id == fact.id; });
-  to.removed.push_back(fact.id);
-  if (to.removed.size() > removed_max) to.removed.erase(to.removed.begin());
-}
-
 }  // namespace
 
 decision decide(const state& now, const command& asked, const context& about) {
@@ -332,10 +288,6 @@ decision decide(const state& now, const command& asked, const context& about) {
     return failure(error_kind::unavailable, "not_founded",
                    "the cluster has not been founded yet; retry shortly");  // they are about to
   return std::visit([&](const auto& wish) { return on(now, wish, about); }, asked);
-}
-
-void evolve(state& now, const event& happened) {
-  std::visit([&](const auto& fact) { apply(now, fact); }, happened);
 }
 
 entity_key key() { return entity_key::trusted("default", "cluster", "members"); }
@@ -361,6 +313,30 @@ result<void> check_supports_replica_changes(const state& now) {
                      "node " + member.name +
                          " is not known to support a change of replicas: upgrade it, or retry if it has just started");
   return {};
+}
+
+result<void> check_supports_partial_copies(const state& now) {
+  for (const auto& member : now.nodes)
+    if (member.feature_level < level_of(feature::partial_copies))
+      return failure(error_kind::unavailable, "cluster_upgrading",
+                     "node " + member.name +
+                         " is not known to support partial copies: upgrade it, or retry if it has just started");
+  return {};
+}
+
+bool knows_zones(const state& now) { return feature_level(now) >= level_of(feature::partial_copies); }
+
+/// Without a node to vote in its place it is better to go on counting on it. With fewer than three replicas, its shards
+/// have no quorum that could make a new copy.
+bool can_lose_node(const state& now) {
+  return count_standing(now, standing::active) > now.replicas && (!now.partial || now.replicas >= 3);
+}
+
+result<state> forecast(state now, const command& cmd, const context& ctx) {
+  BV_ASSIGN(const auto events, decide(now, cmd, ctx));
+  for (const auto& happened : events) evolve(now, happened);
+  now.shards = final_places(now);
+  return now;
 }
 
 std::size_t unsettled(const state& now) {

@@ -1,11 +1,15 @@
-// Where the shards of a cluster are. Every member follows every shard's log; what is placed are votes and
-// leaderships. The two functions at the end each give one step, and taking steps until there is none ends: a
-// repair leaves a shard that needs none, and a balancing step makes the sum of squares of the shares smaller.
+// Where the shards of a cluster are. What is placed are votes and leaderships; in a partial cluster, a shard's data
+// follows its votes (ADR 0066). next_repair() and next_balance() each give one step, and taking steps until there is
+// none ends: a repair leaves a shard that needs none, and a balancing step makes the sum of squares of the shares
+// smaller, without making any shard's zones less even.
 
 #include "runtime/cluster/placement.hpp"
 
 #include <algorithm>
+#include <functional>
 #include <map>
+#include <string_view>
+#include <utility>
 
 #include "base/assert.hpp"
 
@@ -16,6 +20,7 @@ using members::standing;
 
 using share_by_node = std::map<std::uint64_t, std::size_t>;
 using ids = std::vector<std::uint64_t>;
+using node_pair = std::pair<std::uint64_t, std::uint64_t>;
 
 bool contains(const ids& all, std::uint64_t one) { return std::ranges::find(all, one) != all.end(); }
 
@@ -35,88 +40,172 @@ ids eligible(const members::state& now) {
   return all;
 }
 
-share_by_node votes_of(const members::state& now, const ids& nodes) {
-  share_by_node votes;
-  for (const auto one : nodes) votes[one] = 0;
-  for (const auto& shard : now.shards)
-    for (const auto voter : shard.voters) ++votes[voter];
-  return votes;
-}
-
-share_by_node leads_of(const members::state& now, const ids& nodes) {
-  share_by_node leads;
-  for (const auto one : nodes) leads[one] = 0;
-  for (const auto& shard : now.shards)
-    if (!shard.voters.empty()) ++leads[shard.voters.front()];
-  return leads;
-}
-
-/// The one with the smallest share among `from`, and not in `without`; the first of equals. 0 if there is none.
-std::uint64_t least_of(const share_by_node& shares, const ids& from, const ids& without) {
-  std::uint64_t least = 0;
-  for (const auto one : from)
-    if (!contains(without, one) && (least == 0 || shares.at(one) < shares.at(least))) least = one;
-  return least;
-}
-
 void put_first(ids& voters, std::uint64_t leader) {
   const auto at = std::ranges::find(voters, leader);
   std::rotate(voters.begin(), at, at + 1);
 }
 
-/// An active node leads, if one of them votes: the one that is to lead already, else the one that leads least.
-void choose_leader(const members::state& now, ids& voters) {
-  const auto active = standing_so(now, standing::active);
-  if (contains(active, voters.front())) return;
-  ids others;
-  for (const auto one : voters)
-    if (!contains(active, one)) others.push_back(one);
-  if (const auto leader = least_of(leads_of(now, active), active,
-                                   [&] {
-                                     ids not_voting;
-                                     for (const auto one : active)
-                                       if (!contains(voters, one)) not_voting.push_back(one);
-                                     return not_voting;
-                                   }());
-      leader != 0)
-    put_first(voters, leader);
-}
-
-ids repaired(const members::state& now, const ids& voters) {
-  const auto may = eligible(now);
-  auto votes = votes_of(now, may);
-  ids all;
-  for (const auto one : voters)
-    if (contains(may, one)) all.push_back(one);
-  const auto wanted = voters_wanted(now);
-  while (all.size() > wanted) all.pop_back();
-  while (all.size() < wanted) all.push_back(least_of(votes, may, all));
-  if (!all.empty()) choose_leader(now, all);
-  return all;
-}
-
-/// The largest and the smallest share, if they are more than one apart.
-std::optional<std::pair<std::uint64_t, std::uint64_t>> uneven(const share_by_node& shares, const ids& among,
-                                                              const std::pair<std::uint64_t, std::uint64_t>& besides) {
-  std::optional<std::pair<std::uint64_t, std::uint64_t>> found;
-  for (const auto high : among)
-    for (const auto low : among) {
-      if (shares.at(high) < shares.at(low) + 2 || std::pair(high, low) <= besides) continue;
-      if (!found || std::pair(high, low) < *found) found = {high, low};
+/// Finds the next step for one state.
+class placement_planner {
+ public:
+  explicit placement_planner(const members::state& now)
+      : now_(now), active_(standing_so(now, standing::active)), eligible_(eligible(now)) {
+    for (const auto& member : now.nodes) {
+      votes_[member.id] = leads_[member.id] = 0;
+      if (!member.zone.empty()) zones_[member.id] = member.zone;
     }
-  return found;
-}
-
-/// Calls `try_pair` with every two nodes whose shares differ by more than one until it gives a placement.
-template <class TryPair>
-std::optional<placement> first_of_uneven(const share_by_node& shares, const ids& among, TryPair try_pair) {
-  std::pair<std::uint64_t, std::uint64_t> besides{};
-  while (const auto pair = uneven(shares, among, besides)) {
-    if (auto found = try_pair(pair->first, pair->second)) return found;
-    besides = *pair;
+    for (const auto& shard : now.shards) {
+      for (const auto voter : shard.voters) ++votes_[voter];
+      if (!shard.voters.empty()) ++leads_[shard.voters.front()];
+    }
   }
-  return std::nullopt;
-}
+
+  [[nodiscard]] std::optional<placement> repair(bool more) const {
+    for (std::size_t i = 0; i < now_.shards.size(); ++i) {
+      const auto& shard = now_.shards[i];
+      const bool possible = std::ranges::all_of(shard.voters, [&](auto id) { return contains(eligible_, id); });
+      if (shard.settled ? !more : possible) continue;
+      if (auto voters = repaired(shard.voters); voters != shard.voters) return placed_at(i, std::move(voters));
+    }
+    return std::nullopt;
+  }
+
+  [[nodiscard]] std::optional<placement> balance() const {
+    for (const auto& [high, low] : uneven_pairs(votes_)) {
+      if (auto step = move_vote(high, low)) return step;
+      // A step between two other nodes might have to be undone, so this waits for the shard.
+      const auto is_candidate = [&, from = high, to = low](const members::place& shard) {
+        return can_move(shard.voters, from, to);
+      };
+      if (now_.partial && std::ranges::any_of(now_.shards, is_candidate)) return std::nullopt;
+    }
+    for (const auto& [high, low] : uneven_pairs(leads_))
+      if (auto step = move_lead(high, low)) return step;
+    return now_.partial && std::ranges::all_of(now_.shards, &members::place::settled) ? pass_lead_on() : std::nullopt;
+  }
+
+ private:
+  static placement placed_at(std::size_t shard, ids voters) {
+    return {static_cast<std::uint16_t>(shard), std::move(voters)};
+  }
+
+  /// The voters in the zone of `node`, other than itself and `ignored`.
+  [[nodiscard]] std::size_t neighbours(const ids& voters, std::uint64_t node, std::uint64_t ignored = 0) const {
+    const auto zone = zones_.find(node);
+    if (zone == zones_.end()) return 0;
+    return static_cast<std::size_t>(std::ranges::count_if(voters, [&](std::uint64_t id) {
+      const auto other = zones_.find(id);
+      return id != node && id != ignored && other != zones_.end() && other->second == zone->second;
+    }));
+  }
+
+  /// The eligible node in the emptiest zone with the fewest votes; the first of equals. 0 if all are voters.
+  [[nodiscard]] std::uint64_t best_addition(const ids& voters, std::uint64_t replaced = 0) const {
+    const auto rank = [&](std::uint64_t id) { return std::pair(neighbours(voters, id, replaced), votes_.at(id)); };
+    std::uint64_t best = 0;
+    for (const auto id : eligible_)
+      if (!contains(voters, id) && (best == 0 || rank(id) < rank(best))) best = id;
+    return best;
+  }
+
+  /// The voter in the fullest zone; the last of equals. Its votes count where a later correction would copy a shard.
+  [[nodiscard]] std::uint64_t best_removal(const ids& voters) const {
+    const auto rank = [&](std::uint64_t id) {
+      return std::pair(neighbours(voters, id), now_.partial || !zones_.empty() ? votes_.at(id) : 0);
+    };
+    return *std::ranges::max_element(voters.rbegin(), voters.rend(), {}, rank);
+  }
+
+  [[nodiscard]] ids repaired(ids voters) const {
+    std::erase_if(voters, [&](std::uint64_t id) { return !contains(eligible_, id); });
+    const auto wanted = std::min<std::size_t>(now_.replicas, eligible_.size());
+    while (voters.size() > wanted) std::erase(voters, best_removal(voters));
+    while (voters.size() < wanted) voters.push_back(best_addition(voters));
+    if (voters.empty()) return voters;
+    while (!zones_.empty()) {
+      const auto removed = best_removal(voters), added = best_addition(voters, removed);
+      if (added == 0 || neighbours(voters, added, removed) >= neighbours(voters, removed)) break;
+      std::ranges::replace(voters, removed, added);
+    }
+    choose_leader(voters);
+    return voters;
+  }
+
+  /// An active node leads, if one of them votes: the one that is to lead already, else the one that leads least.
+  void choose_leader(ids& voters) const {
+    if (contains(active_, voters.front())) return;
+    std::uint64_t leader = 0;
+    for (const auto id : active_)
+      if (contains(voters, id) && (leader == 0 || leads_.at(id) < leads_.at(leader))) leader = id;
+    if (leader != 0) put_first(voters, leader);
+  }
+
+  /// The active nodes whose shares differ by more than one. If moves copy shards, the widest gap comes first, so that
+  /// no node gives away what it would get back later.
+  [[nodiscard]] std::vector<node_pair> uneven_pairs(const share_by_node& shares) const {
+    std::vector<node_pair> pairs;
+    for (const auto high : active_)
+      for (const auto low : active_)
+        if (shares.at(high) >= shares.at(low) + 2) pairs.emplace_back(high, low);
+    std::ranges::sort(pairs);
+    const auto gap = [&](const node_pair& nodes) { return shares.at(nodes.first) - shares.at(nodes.second); };
+    if (now_.partial) std::ranges::stable_sort(pairs, std::greater{}, gap);
+    return pairs;
+  }
+
+  [[nodiscard]] bool can_move(const ids& voters, std::uint64_t from, std::uint64_t to) const {
+    return contains(voters, from) && !contains(voters, to) && neighbours(voters, to, from) <= neighbours(voters, from);
+  }
+
+  /// In a partial cluster, the leadership moves with the vote if that balances it too.
+  [[nodiscard]] std::optional<placement> move_vote(std::uint64_t from, std::uint64_t to) const {
+    const bool moves_lead = leads_.at(from) >= leads_.at(to) + 2;
+    std::optional<placement> found;
+    for (std::size_t i = 0; i < now_.shards.size(); ++i) {
+      const auto& shard = now_.shards[i];
+      if (!shard.settled || !can_move(shard.voters, from, to)) continue;
+      const bool is_best = !now_.partial || (shard.voters.front() == from) == moves_lead;
+      if (is_best || !found) found = placed_at(i, shard.voters);
+      if (is_best) break;
+    }
+    if (found) std::ranges::replace(found->voters, from, to);
+    return found;
+  }
+
+  [[nodiscard]] std::optional<placement> move_lead(std::uint64_t from, std::uint64_t to) const {
+    for (std::size_t i = 0; i < now_.shards.size(); ++i) {
+      const auto& shard = now_.shards[i];
+      if (!shard.settled || shard.voters.empty() || shard.voters.front() != from || !contains(shard.voters, to))
+        continue;
+      auto step = placed_at(i, shard.voters);
+      put_first(step.voters, to);
+      return step;
+    }
+    return std::nullopt;
+  }
+
+  /// A node may share no shard with those that lead too few. This finds a shortest chain of hand-overs between two such
+  /// nodes, and returns its last one. That leaves the shares as even as they were, and the chain shorter.
+  [[nodiscard]] std::optional<placement> pass_lead_on() const {
+    std::map<std::size_t, ids> givers;  // by the share at the start of their chain
+    for (const auto id : active_) givers[leads_.at(id)].push_back(id);
+    for (std::size_t length = 1; length < active_.size(); ++length)
+      for (auto& [share, reached] : givers)
+        for (const auto from : ids(reached))
+          for (const auto to : active_) {
+            if (leads_.at(to) >= share || contains(reached, to)) continue;
+            auto step = move_lead(from, to);
+            if (step && leads_.at(to) + 1 < share) return step;
+            if (step) reached.push_back(to);
+          }
+    return std::nullopt;
+  }
+
+  const members::state& now_;
+  const ids active_, eligible_;
+  share_by_node votes_, leads_;
+  std::map<std::uint64_t, std::string_view> zones_;  ///< a node without a zone shares it with no other
+};
 
 }  // namespace
 
@@ -150,43 +239,49 @@ std::size_t voters_wanted(const members::state& now) {
 }
 
 std::optional<placement> next_repair(const members::state& now, bool more) {
-  const auto may = eligible(now);
-  for (std::uint16_t i = 0; i < now.shards.size(); ++i) {
-    const auto& shard = now.shards[i];
-    const bool possible = std::ranges::all_of(shard.voters, [&](auto one) { return contains(may, one); });
-    if (shard.settled ? !more : possible) continue;
-    if (auto voters = repaired(now, shard.voters); voters != shard.voters) return placement{i, std::move(voters)};
-  }
-  return std::nullopt;
+  return placement_planner(now).repair(more);
 }
 
-std::optional<placement> next_balance(const members::state& now) {
-  const auto active = standing_so(now, standing::active);
-  auto moved = first_of_uneven(votes_of(now, active), active,
-                               [&](std::uint64_t high, std::uint64_t low) -> std::optional<placement> {
-                                 for (std::uint16_t i = 0; i < now.shards.size(); ++i) {
-                                   const auto& shard = now.shards[i];
-                                   if (!shard.settled || !contains(shard.voters, high) || contains(shard.voters, low))
-                                     continue;
-                                   auto voters = shard.voters;
-                                   std::ranges::replace(voters, high, low);
-                                   return placement{i, std::move(voters)};
-                                 }
-                                 return std::nullopt;
-                               });
-  if (moved) return moved;
-  return first_of_uneven(
-      leads_of(now, active), active, [&](std::uint64_t high, std::uint64_t low) -> std::optional<placement> {
-        for (std::uint16_t i = 0; i < now.shards.size(); ++i) {
-          const auto& shard = now.shards[i];
-          if (!shard.settled || shard.voters.empty() || shard.voters.front() != high || !contains(shard.voters, low))
-            continue;
-          auto voters = shard.voters;
-          put_first(voters, low);
-          return placement{i, std::move(voters)};
-        }
-        return std::nullopt;
-      });
+std::optional<placement> next_balance(const members::state& now) { return placement_planner(now).balance(); }
+
+std::vector<members::place> final_places(members::state now) {
+  for (auto& shard : now.shards) shard.settled = true;
+  while (true) {
+    auto step = next_repair(now, true);
+    if (!step && now.balancing) step = next_balance(now);
+    if (!step) return std::move(now.shards);
+    now.shards[step->shard].voters = std::move(step->voters);
+  }
+}
+
+/// A circle that alternates between the zones needs few corrections.
+std::vector<members::place> zoned_places(members::state founded) {
+  std::map<std::string_view, std::size_t> zone_sizes;
+  std::map<std::pair<std::size_t, std::string_view>, std::uint64_t> by_turn;
+  for (const auto& member : founded.nodes) by_turn[{zone_sizes[member.zone]++, member.zone}] = member.id;
+  ids circle;
+  circle.reserve(by_turn.size());
+  for (const auto& [turn, id] : by_turn) circle.push_back(id);
+  for (std::size_t i = 0; i < founded.shards.size(); ++i)
+    founded.shards[i].voters = bootstrap_voters(static_cast<std::uint16_t>(i), founded.replicas, circle);
+  founded.partial = founded.balancing = true;  // for the more thorough balancing
+  return final_places(std::move(founded));
+}
+
+std::map<std::string, zone_loss> zone_losses(const members::state& now) {
+  std::map<std::string, ids> zones;
+  for (const auto& member : now.nodes)
+    if (!member.zone.empty()) zones[member.zone].push_back(member.id);
+  std::map<std::string, zone_loss> losses;
+  for (const auto& zone : zones) {
+    auto& loss = losses[zone.first];
+    for (const auto& shard : now.shards) {
+      const auto left = std::ranges::count_if(shard.voters, [&](auto id) { return !contains(zone.second, id); });
+      if (2 * left <= std::ssize(shard.voters)) ++loss.without_quorum;
+      if (left == 0) ++loss.without_voter;
+    }
+  }
+  return losses;
 }
 
 }  // namespace bv::runtime

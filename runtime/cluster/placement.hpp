@@ -1,7 +1,9 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "base/schema/cluster/members.hpp"
@@ -12,8 +14,8 @@
 namespace bv::runtime {
 
 /// Who belongs to a shard's group when a cluster is founded: `replicas` of the nodes have a vote,
-/// in a circle that begins with another node for each shard; the others follow the log, because
-/// every node has read models of all shards. If the cluster has a history, whoever brings it votes
+/// in a circle that begins with another node for each shard; the others follow the log until
+/// a partial cluster removes them. If the cluster has a history, whoever brings it votes
 /// on every shard, in the place of the circle's last: nobody else has anything to lead with.
 replication::configuration bootstrap_members(storage::shard_id shard, const charter& cluster);
 
@@ -29,13 +31,26 @@ struct placement {
 };
 
 /// The next change that takes votes and leaderships from nodes that should not have
-/// them, or gives a shard a vote that it lacks. Only of shards that are settled, or
+/// them, gives a shard a vote that it lacks, or spreads its voters over more zones. Only of shards that are settled, or
 /// whose wish can't come true; of the former only if `more`. Nothing if all is well.
 std::optional<placement> next_repair(const members::state& now, bool more);
 
 /// The next change that makes the active nodes' shares of votes,
 /// then of leaderships, more even. Nothing if no single one does.
 std::optional<placement> next_balance(const members::state& now);
+
+/// The places after all repairs, and after all balancing steps if the cluster is balancing. All are settled.
+std::vector<members::place> final_places(members::state now);
+
+/// Balanced places for a cluster that has no data yet.
+std::vector<members::place> zoned_places(members::state founded);
+
+struct zone_loss {
+  std::size_t without_quorum = 0;  ///< shards
+  std::size_t without_voter = 0;
+};
+/// What the loss of each named zone would do to the planned voters.
+std::map<std::string, zone_loss> zone_losses(const members::state& now);
 
 /// How many voters each shard is to have: as many as replicas, or fewer if there are fewer nodes.
 std::size_t voters_wanted(const members::state& now);

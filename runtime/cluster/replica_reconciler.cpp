@@ -14,13 +14,37 @@ using replication::server_role;
 
 void replica_reconciler::tick(bool leads, std::uint64_t now_ms) {
   if (!leads) return release();
-  if (bringing_ && (level(*bringing_) || now_ms >= permit_until_ms_)) release();
+  if (bringing_) check_permit(*bringing_, now_ms);
   if (!wish_ || wish_->settled || changing_ || now_ms < look_at_ms_) return;
   look_at_ms_ = now_ms + between_looks_ms;
   const auto now = around_.group().status().members;
-  if (add_missing(now, now_ms) || promote(now) || let_go(now) || now_ms < word_at_ms_) return;
+  if (remove_unwanted_copy(now) || add_missing(now, now_ms) || promote(now) || let_go(now) || now_ms < word_at_ms_)
+    return;
   word_at_ms_ = now_ms + between_words_ms;
   around_.settle(wish_->revision);
+}
+
+void replica_reconciler::check_permit(std::uint64_t who, std::uint64_t now_ms) {
+  if (const auto follower = around_.group().follower(server_id{who}); follower && follower->match > brought_) {
+    brought_ = follower->match;
+    permit_until_ms_ = now_ms + permit_ms_max;
+  }
+  if (level(who) || !is_wished(who) || now_ms >= permit_until_ms_) release();
+}
+
+bool replica_reconciler::is_wished(std::uint64_t who) const {
+  return wish_ && (std::ranges::count(wish_->voters, who) > 0 || std::ranges::count(wish_->followers, who) > 0);
+}
+
+/// First, so that the log is not copied to a node that would drop it, as after a restore or a cancelled move.
+bool replica_reconciler::remove_unwanted_copy(const configuration& now) {
+  if (!wish_->followers.empty()) return false;
+  const auto unwanted = std::ranges::find_if(
+      now.servers, [&](const auto& server) { return server.role != server_role::voter && !is_wished(server.id); });
+  if (unwanted == now.servers.end()) return false;
+  changing_ = true;
+  around_.group().remove(server_id{unwanted->id}, ended());
+  return true;
 }
 
 bool replica_reconciler::add_missing(const configuration& now, std::uint64_t now_ms) {
@@ -31,6 +55,7 @@ bool replica_reconciler::add_missing(const configuration& now, std::uint64_t now
     if (server && server->role != server_role::observer) continue;
     if (bringing_ || !around_.permits.take()) return true;
     bringing_ = who;
+    brought_ = {};
     permit_until_ms_ = now_ms + permit_ms_max;
     changing_ = true;
     // A leader that was deposed in between leaves an observer behind.

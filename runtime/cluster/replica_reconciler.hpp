@@ -32,6 +32,7 @@ class transfer_permits {
 /// Makes a shard's group what the membership wishes, while this node leads it: one change
 /// at a time, each for a reason that holds now, so whoever leads next just goes on.
 ///
+///     no followers are wished, and the group has one → remove it
 ///     a follower is missing → add it, wait until it is level
 ///     a voter is missing, and level → give it a vote
 ///     all wished voters vote → take the vote from others; then let go who is no member
@@ -70,12 +71,16 @@ class replica_reconciler {
   static constexpr std::uint64_t between_words_ms = 1000;
   /// Who lacks no more than this gets the rest while it is given a vote.
   static constexpr std::uint64_t entries_behind_max = 64;
-  /// A follower that does not come level in this time keeps no other waiting.
+  /// A follower that gets no further in this time keeps no other waiting.
   static constexpr std::uint64_t permit_ms_max = 60'000;
 
   using ids = std::vector<std::uint64_t>;
   /// False if there is nothing to do.
   bool add_missing(const replication::configuration& now, std::uint64_t now_ms);
+  bool remove_unwanted_copy(const replication::configuration& now);
+  /// Keeps the permit while its follower is wanted, behind, and advancing.
+  void check_permit(std::uint64_t who, std::uint64_t now_ms);
+  [[nodiscard]] bool is_wished(std::uint64_t who) const;
   bool promote(const replication::configuration& now);
   bool let_go(const replication::configuration& now);
   [[nodiscard]] bool level(std::uint64_t who) const;
@@ -90,6 +95,7 @@ class replica_reconciler {
   std::uint64_t look_at_ms_ = 0, word_at_ms_ = 0;
   std::optional<std::uint64_t> bringing_;  ///< the follower that holds our permit
   std::uint64_t permit_until_ms_ = 0;
+  storage::log_index brought_;  ///< how far that follower was when the permit was last extended
   std::shared_ptr<const bool> alive_ = std::make_shared<const bool>(true);
 };
 

@@ -71,14 +71,17 @@ void membership_keeper::found() {
                       .shards = charter.shards,
                       .replicas = charter.replicas,
                       .founders = {},
-                      .history = charter.history > 0};
+                      .history = charter.history > 0,
+                      .partial = around_.founds_partial};
   auto connected = around_.links.reached();
   connected.push_back(around_.links.self());
   for (const auto& one : charter.founders) {
     // look_around() records the level of a founder that connects later.
     const auto hello = std::ranges::find(connected, node_id{one.node}, &node_hello::node);
     const bool is_known = hello != connected.end() && !mutated("founders-at-oldest-level");
-    wish.founders.push_back({one.node, one.name, one.address, is_known ? hello->feature_level : oldest_feature_level});
+    if (!is_known && wish.partial && ++founding_ticks_ * between_ticks < founders_awaited_for) return;
+    wish.founders.push_back({one.node, one.name, one.address, is_known ? hello->feature_level : oldest_feature_level,
+                             is_known ? hello->zone : std::string()});
   }
   ask(wish);
 }
@@ -93,14 +96,16 @@ void membership_keeper::look_around() {
       elsewhere_for_.erase(one.id);
       const auto silent = ++silent_for_[one.id] * between_ticks;
       if (around_.lost_after > duration::zero() && silent >= around_.lost_after &&
-          one.standing == members::standing::active)
+          one.standing == members::standing::active && members::can_lose_node(known->state))
         ask(members::lose{one.id});
       continue;
     }
     silent_for_.erase(one.id);
     const auto address = address_of(one, hello->address);
-    if (one.standing == members::standing::lost || hello->feature_level != one.feature_level || address != one.address)
-      ask(members::regain{one.id, hello->feature_level, address});
+    const bool zone_differs = hello->zone != one.zone && members::knows_zones(known->state);
+    if (one.standing == members::standing::lost || hello->feature_level != one.feature_level ||
+        address != one.address || zone_differs)
+      ask(members::regain{one.id, hello->feature_level, address, hello->zone});
   }
 }
 

@@ -34,6 +34,7 @@ class membership_keeper final : public mailed_actor {
     const note_handler& notes;
     node_id self;
     duration lost_after;  ///< a silent node counts as lost; 0: never
+    bool founds_partial = false;
   };
   membership_keeper(caf::actor_config& config, environment around);
   caf::behavior make_behavior() override;
@@ -45,6 +46,8 @@ class membership_keeper final : public mailed_actor {
   /// Longer than a restart: a copy of a node's data folder that is started meanwhile elsewhere must not take
   /// the node's place.
   static constexpr duration moved_after = std::chrono::seconds{5};
+  /// A partial cluster needs the feature level of every founder. After this long it begins with whole copies.
+  static constexpr duration founders_awaited_for = std::chrono::seconds{30};
 
   void read_log();
   void tick();
@@ -67,6 +70,7 @@ class membership_keeper final : public mailed_actor {
   std::map<std::uint64_t, std::uint32_t> silent_for_;     ///< ticks, by node
   std::map<std::uint64_t, std::uint32_t> elsewhere_for_;  ///< ticks, by node
   std::size_t comparisons_ = 0;
+  std::uint32_t founding_ticks_ = 0;
   bool asking_ = false;
   bool compacts_ = false;  ///< the journal has been allowed to
   std::optional<log_waker> waker_;

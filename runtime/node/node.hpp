@@ -86,6 +86,8 @@ struct cluster_options {
   std::function<std::string(std::uint64_t facts_request)> facts = {};
   /// Whether a thread that runs no actors may wait for another node. The simulator has no such thread.
   bool may_wait_for_peers = false;
+  /// If this node records the founding, each shard is kept on its voters only.
+  bool founds_partial = false;
 };
 
 struct node_options {

@@ -127,16 +127,17 @@ void node::parts::spawn_shards() {
     for (const auto& shard : mailer.shards) caf::anon_send(shard, members_changed{now});
     caf::anon_send(announcer, members_changed{now});
   });
-  followers.push_back(
-      system.spawn<membership_keeper>(membership_keeper::environment{.store = store,
-                                                                     .log = log,
-                                                                     .entities = ways,
-                                                                     .kept = *who,
-                                                                     .links = *links,
-                                                                     .bounds = options.bounds,
-                                                                     .notes = options.notes,
-                                                                     .self = options.cluster->self.node,
-                                                                     .lost_after = options.cluster->lost_after}));
+  followers.push_back(system.spawn<membership_keeper>(
+      membership_keeper::environment{.store = store,
+                                     .log = log,
+                                     .entities = ways,
+                                     .kept = *who,
+                                     .links = *links,
+                                     .bounds = options.bounds,
+                                     .notes = options.notes,
+                                     .self = options.cluster->self.node,
+                                     .lost_after = options.cluster->lost_after,
+                                     .founds_partial = options.cluster->founds_partial}));
   links->send_members_to(followers.back());
   heartbeats = system.spawn<heartbeat_timer>(
       mailer.shards, *links, std::chrono::milliseconds{options.cluster->group.consensus.heartbeat_ms},

@@ -2,8 +2,11 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 
 namespace bv::replication {
+
+class copy_limits;
 
 struct consensus_options {
   std::uint32_t election_timeout_ms = 300;  ///< least silence before an election; the most is twice that
@@ -32,6 +35,7 @@ struct group_options {
   /// are corrupt too. Of 64 shards that is 270 KiB a second; of a log of 1 GiB all has been read after three days.
   std::size_t look_bytes = std::size_t{256} << 10;
   std::uint64_t between_looks_ms = 60'000;
+  std::shared_ptr<copy_limits> copying = {};  ///< of the node; null: no limits
 };
 
 }  // namespace bv::replication

@@ -123,7 +123,7 @@ void raft_group::tick() {
 void raft_group::receive(message what) {
   if (what.shard != shard_.value || what.receiver != self_.value || what.sender == self_.value) return;
   if (phase_ == phase::storing_ranges) return defer(std::move(what));
-  if (!working() || stall_.stalled() || abstains_from(what.body)) return;
+  if (!working() || stall_.stalled() || abstains_from(what.body) || lacks_room_for(what.body)) return;
   const server_id from{what.sender};
   const auto* const answered = std::get_if<append_answer>(&what.body);
   if (answered == nullptr || answered->rejected > 0) wake();

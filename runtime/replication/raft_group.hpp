@@ -205,6 +205,9 @@ class raft_group final : private consensus_world {
   void bound_memory(const consensus_view& now);
   void stop_leading();
 
+  /// Whether copy_limits apply to the follower's feed.
+  [[nodiscard]] bool is_limited(server_id follower) const;
+  [[nodiscard]] bool lacks_room_for(const body& what) const;
   void start_feed(server_id to, std::optional<storage::log_index> from = {});
   void go_on_feeding();
   void read_log(storage::log_index from, std::size_t size_bytes,

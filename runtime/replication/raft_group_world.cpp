@@ -6,7 +6,9 @@
 #include "base/mutation.hpp"
 #include "base/probes/probe.hpp"
 #include "base/threads/nonblocking.hpp"
+#include "runtime/replication/copy_limits.hpp"
 #include "runtime/replication/raft_group.hpp"
+#include "storage/directory/held_shards.hpp"
 
 namespace bv::replication {
 
@@ -134,6 +136,17 @@ void raft_group::check_stall(server_id from, const append_answer& answer) {
 
 // --- Feeds -------------------------------------------------------------------------------------------------------
 
+bool raft_group::is_limited(server_id follower) const {
+  return options_.copying && !votes(consensus_->members(), follower);
+}
+
+bool raft_group::lacks_room_for(const body& what) const {
+  if (!options_.copying || !options_.copying->is_disk_low) return false;
+  const auto* const request = std::get_if<append_request>(&what);
+  return request && !request->entries.empty() && !votes(consensus_->members(), self_) &&
+         !storage::holds_shard(around_.log, shard_).value_or(true);
+}
+
 void raft_group::start_feed(server_id to, std::optional<log_index> from) {
   const auto follower = consensus_->follower(to);
   if (!follower || feeds_.contains(to)) return;
@@ -145,6 +158,9 @@ void raft_group::start_feed(server_id to, std::optional<log_index> from) {
                                      const auto now = consensus_->view();
                                      what.term = now.term.value;
                                      what.committed = std::min(what.committed, now.committed.value);
+                                     if (is_limited(to))
+                                       for (const auto& data : what.entries)
+                                         options_.copying->on_sent(data.size(), around_.host.now_ms());
                                      send_message(to, std::move(what));
                                    },
                                .failed =
@@ -161,7 +177,9 @@ void raft_group::go_on_feeding() {
   if (feeds_.empty()) return;
   std::erase_if(feeds_, [this](const auto& feed) { return !consensus_->follower(feed.first); });
   const auto last = around_.log.bounds(shard_).last;
-  for (const auto& [who, feed] : feeds_) feed->go_on(last, now_ms());
+  for (const auto& [who, feed] : feeds_)
+    if (!options_.copying || options_.copying->may_send(around_.host.now_ms()) || !is_limited(who))
+      feed->go_on(last, now_ms());
 }
 
 void raft_group::read_log(log_index from, std::size_t size_bytes,

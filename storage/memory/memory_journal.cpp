@@ -70,7 +70,6 @@ class memory_journal final : public journal {
   }
 
   result<void> drop_shard(shard_id shard) override {
-    BV_TRY(note_dropped_end(*this, shard));
     const std::lock_guard lock(state_->mutex);
     BV_TRY(writable());
     auto& log = state_->logs.at(shard.value);

@@ -153,7 +153,6 @@ result<void> rocks_journal::drop_shard(shard_id shard) {
     const std::lock_guard lock(mutex_);
     BV_ASSERT(failed_ || appended_.at(shard.value) == before.last, "a shard is dropped with appends in flight");
   }
-  BV_TRY(note_dropped_end(*this, shard));
   BV_TRY(change([](log_db&) {}));
   BV_ASSIGN(const auto cursors, db_->cursors(is_dropped_with_shard, history_prefix));
   BV_TRY(change([&](log_db& db) {

@@ -1,6 +1,7 @@
 #include "storage/scan/scan_log.hpp"
 
 #include "base/assert.hpp"
+#include "storage/directory/held_shards.hpp"
 #include "storage/log_rules.hpp"
 #include "storage/replay.hpp"
 #include "storage/rocks/log_db.hpp"
@@ -44,6 +45,11 @@ result<void> scan_shard(const store_options& options, shard_id shard, const reco
                         const std::function<bool()>& is_done) {
   BV_ASSIGN(const auto log, log_db::open_in_use(options));
   return scan_pages(*log, shard, visit, is_done);
+}
+
+result<void> check_directory_holds_all_shards(const store_options& options) {
+  BV_ASSIGN(const auto log, log_db::open_in_use(options));
+  return check_holds_all_shards(*log, options.shards);
 }
 
 }  // namespace bv::storage

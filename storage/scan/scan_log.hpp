@@ -21,4 +21,7 @@ result<void> scan_log(const store_options& options, const record_visitor& visit)
 result<void> scan_shard(const store_options& options, shard_id shard, const record_visitor& visit,
                         const std::function<bool()>& is_done);
 
+/// The scans above see only the shards that the directory holds. Error `shard_not_held` unless that is all of them.
+result<void> check_directory_holds_all_shards(const store_options& options);
+
 }  // namespace bv::storage

@@ -12,6 +12,11 @@ unsigned stored_data_format(store& opened) {
   return log ? log->database().stored_format() : 0;
 }
 
+std::uint64_t estimate_log_bytes(store& measured, shard_id shard) {
+  auto* const log = dynamic_cast<rocks_journal*>(measured.log.get());
+  return log ? log->database().estimate_size_bytes(shard) : 0;
+}
+
 result<store_sizes> measure_store(store& measured) {
   store_sizes sizes;
   sizes.data_format = stored_data_format(measured);

@@ -28,4 +28,7 @@ unsigned stored_data_format(store& opened);
 /// all its sizes are 0. Errors: those of reading a table.
 result<store_sizes> measure_store(store& measured);
 
+/// Of a shard's batches as they are stored, from a sample. Blocks. 0 for a store in memory.
+std::uint64_t estimate_log_bytes(store& measured, shard_id shard);
+
 }  // namespace bv::storage

@@ -1,5 +1,6 @@
 """Three real `bv node` processes that form one cluster over TLS, and shoppers that turn to another node when one does not
 answer. What a shopper was told must be in its cart's history: each item once, in its order."""
+import json
 import random
 import subprocess
 import threading
@@ -19,9 +20,13 @@ def admin(*arguments):
 
 
 class Cluster:
-    def __init__(self, folder, shards=8, names=NAMES, program=None, replicas=None, between_seeds=",", settings=None):
-        self.folder, self.shards, self.replicas = Path(folder), shards, replicas or len(names)
-        self.program, self.settings = program, settings or {}
+    def __init__(self, folder, shards=8, names=NAMES, program=None, replicas=None, between_seeds=",", settings=None,
+                 copies=None, zones=None):
+        """`copies="replicas"` founds a partial cluster, by default with three replicas. `zones` maps names to zones."""
+        self.folder, self.shards = Path(folder), shards
+        self.replicas = replicas or (min(3, len(names)) if copies == "replicas" else len(names))
+        self.program, self.copies, self.zones = program, copies, zones or {}
+        self.settings = {**({"BV_CLUSTER_COPIES": copies} if copies else {}), **(settings or {})}
         admin("ca", "init", "--folder", self.folder / "ca")
         ports = dict(zip(names, free_ports(len(names))))
         self.seeds = between_seeds.join(f"127.0.0.1:{port}" for port in ports.values())
@@ -34,7 +39,8 @@ class Cluster:
             "BV_CLUSTER_SHARDS": self.shards, "BV_CLUSTER_REPLICAS": self.replicas,
             "BV_CLUSTER_CERTIFICATE": self.folder / "certs" / f"{name}.crt",
             "BV_CLUSTER_KEY": self.folder / "certs" / f"{name}.key", "BV_CLUSTER_AUTHORITY": self.folder / "ca" / "ca.crt",
-            "BV_NODE_SAMPLE_DATA": "true" if sample_data else "false", **self.settings}, program=self.program)
+            "BV_NODE_SAMPLE_DATA": "true" if sample_data else "false",
+            **({"BV_NODE_ZONE": self.zones[name]} if name in self.zones else {}), **self.settings}, program=self.program)
 
     def newcomer(self, name):
         """One that is no seed; it is not among the nodes yet."""
@@ -45,6 +51,8 @@ class Cluster:
             node.spawn()
         for node in self.nodes.values():
             node.wait_until_ready()
+        if self.copies == "replicas":
+            self.wait_until_placed()
         if not self.nodes["a"].hosts("shop"):
             return self
         self.nodes["a"].wait_for_sample_data()
@@ -57,6 +65,19 @@ class Cluster:
     def close(self):
         for node in self.nodes.values():
             node.close()
+
+    def report(self, seen_by="a"):
+        """The JSON of `bv admin nodes`: each node has its `held` shards, and each shard its `voters` and `holders`."""
+        command = [binary(), "admin", "nodes", "--json", "--data-dir", self.nodes[seen_by].folder / "data"]
+        return json.loads(subprocess.run(command, capture_output=True, timeout=60).stdout)
+
+    def wait_until_placed(self, seen_by="a", timeout_s=120):
+        """Until the cluster is partial, and exactly the voters of each shard hold it. Returns the report."""
+        def look():
+            report = self.report(seen_by)
+            is_placed = all(shard.get("settled") and set(shard["holders"]) == set(shard["voters"]) for shard in report["shards"])
+            return report["copies"] == "replicas" and not report["balancing"] and is_placed and report
+        return eventually("each shard is on its voters only", look, timeout_s, 0.2)
 
     def leaders(self, seen_by):
         return [shard["leader"] for shard in self.nodes[seen_by].request("GET", "/api/cluster").json["shards"]]

@@ -27,6 +27,7 @@ struct Hello {
   partCount @15 :UInt16 $Bv.doc("Not 0 if the node's log is one part of a restore. See storage/directory/restored_part.hpp.");
   partFingerprint @16 :UInt64;
   partTerm @17 :UInt64;
+  zone @18 :Text $Bv.maxLength(64) $Bv.pattern("[A-Za-z0-9._-]*") $Bv.doc("The [node] zone; empty if it has none.");
 }
 
 struct Refusal {

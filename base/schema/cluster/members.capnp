@@ -21,7 +21,7 @@ enum Standing {
   active @0;
   draining @1;  # leads nothing, and votes only where nobody else could
   lost @2;      # silent for so long that others vote in its place
-  leaving @3;   # others get its votes; it still follows every shard, so that it hears what to hand over
+  leaving @3;   # others get its votes; it stays in its groups until then, so that it hears what to hand over
   parting @4;   # counts nowhere any more; no shard is to send it anything
 }
 
@@ -32,12 +32,19 @@ struct Node {
   standing @3 :Standing;
   featureLevel @4 :UInt32;
   since @5 :Int64 $Bv.instant $Bv.doc("When the member entered its current status.");
+  zone @6 :Text $Bv.doc("The [node] zone; empty if it has none, or while a member's version does not support zones.");
+}
+
+struct Substitute {
+  absent @0 :UInt64 $Bv.doc("A lost node that still has an old copy of the shard.");
+  voter @1 :UInt64 $Bv.doc("The node that votes in its place until it returns.");
 }
 
 struct Place {
   voters @0 :List(UInt64) $Bv.doc("Node IDs. The first is the preferred leader.");
   revision @1 :UInt32 $Bv.doc("Incremented on each change.");
   settled @2 :Bool $Bv.doc("The shard's Raft group matches this placement.");
+  substitutes @3 :List(Substitute) $Bv.doc("Empty unless the cluster is partial.");
 }
 
 struct Identity {
@@ -45,6 +52,7 @@ struct Identity {
   name @1 :Text $Bv.minLength(1) $Bv.maxLength(64);
   address @2 :Text $Bv.maxLength(300);
   featureLevel @3 :UInt32;
+  zone @4 :Text $Bv.maxLength(64);
 }
 
 struct State $Bv.doc("The cluster's nodes and shard placements.") $Bv.scope("cluster:read") {
@@ -63,6 +71,7 @@ struct Found {
   replicas @2 :UInt16 $Bv.min(1);
   founders @3 :List(Identity) $Bv.minLength(1);
   history @4 :Bool $Bv.doc("One founder has existing logs. It votes on all shards until their placement is settled.");
+  partial @5 :Bool $Bv.doc("No effect unless all founders support it.");
 }
 struct Join { node @0 :Identity; }
 struct Replace { name @0 :Text $Bv.doc("Identifies the node being replaced."); node @1 :Identity; }
@@ -80,7 +89,7 @@ struct SetReplicas {
 struct SetCopies { partial @0 :Bool; }
 struct Prefer { shard @0 :UInt16; name @1 :Text; }
 struct Lose { id @0 :UInt64; }
-struct Regain { id @0 :UInt64; featureLevel @1 :UInt32; address @2 :Text $Bv.maxLength(300); }
+struct Regain { id @0 :UInt64; featureLevel @1 :UInt32; address @2 :Text $Bv.maxLength(300); zone @3 :Text $Bv.maxLength(64); }
 struct Settle { shard @0 :UInt16; revision @1 :UInt32; }
 
 const nameTaken :Bv.Rejection = (code = "name_taken", why = "The cluster already has a node with this name.");
@@ -132,7 +141,7 @@ struct Founded {
 }
 struct Joined { node @0 :Identity; at @1 :Int64 $Bv.instant; }
 struct Stood { id @0 :UInt64; standing @1 :Standing; at @2 :Int64 $Bv.instant; }
-struct Described { id @0 :UInt64; featureLevel @1 :UInt32; address @2 :Text; at @3 :Int64 $Bv.instant; }
+struct Described { id @0 :UInt64; featureLevel @1 :UInt32; address @2 :Text; at @3 :Int64 $Bv.instant; zone @4 :Text; }
 struct Placed { shard @0 :UInt16; voters @1 :List(UInt64); at @2 :Int64 $Bv.instant; }
 struct Settled { shard @0 :UInt16; revision @1 :UInt32; at @2 :Int64 $Bv.instant; }
 struct Balancing { on @0 :Bool; at @1 :Int64 $Bv.instant; }
@@ -144,7 +153,7 @@ struct CopiesChanged { partial @0 :Bool; at @1 :Int64 $Bv.instant; }
 struct Event {
   union {
     founded @0 :Founded;
-    joined @1 :Joined $Bv.doc("The node is added to every shard's Raft group, at least as a follower.");
+    joined @1 :Joined $Bv.doc("Unless the cluster is partial, the node is added to every shard's Raft group.");
     stood @2 :Stood;
     described @3 :Described;
     placed @4 :Placed;

@@ -228,6 +228,17 @@ std::string_view fixed_schemas() {
     },
     "required": ["bytes"]
   },
+  "BvPlacement": {
+    "type": "object",
+    "properties": {
+      "copies": {"type": "string", "description": "`all` or `replicas`."}, "replicas": {"type": "integer"},
+      "nodes": {"type": "array", "items": {"type": "object"}, "description": "`name`, `zone`, `held`, `logBytes`, `dataBytes`, `freeBytes` and more."},
+      "shards": {"type": "array", "items": {"type": "object"}, "description": "`shard`, `leader`, `voters`, `holders`, `logBytes`, `eventsPerS`, `hot` and more."},
+      "moves": {"type": "array", "items": {"type": "object"}, "description": "`shard`, `to`, `batchesCopied`, `batches` and `logBytes`."},
+      "warnings": {"type": "array", "items": {"type": "string"}}
+    },
+    "required": ["copies", "replicas", "nodes", "shards", "moves", "warnings"]
+  },
   "BvUsage": {
     "type": "object",
     "properties": {
@@ -281,6 +292,11 @@ std::string_view fixed_paths() {
     "operationId": "getBvRegionStatus", "tags": ["node"], "summary": "The roles and the lag of both regions.",
     "responses": {
       "200": {"description": "The regions as seen by this node.", "content": {"application/json": {"schema": {"$ref": "#/components/schemas/BvRegionStatus"}}}},
+      "404": {"$ref": "#/components/responses/NotFound"}, "default": {"$ref": "#/components/responses/Failed"}}}},
+  "/api/bv/placement": {"get": {
+    "operationId": "getBvPlacement", "tags": ["node"], "summary": "Which nodes store each shard, with sizes, rates and moves.",
+    "responses": {
+      "200": {"description": "A survey of all reachable nodes.", "content": {"application/json": {"schema": {"$ref": "#/components/schemas/BvPlacement"}}}},
       "404": {"$ref": "#/components/responses/NotFound"}, "default": {"$ref": "#/components/responses/Failed"}}}},
   "/api/bv/usage": {"get": {
     "operationId": "getBvUsage", "tags": ["node"], "summary": "This node's disk use and its growth, by type and read model.",

@@ -35,6 +35,7 @@ bytes encode_hello(const introduction& of) {
   said.part_count = of.hello.part.count;
   said.part_fingerprint = of.hello.part.fingerprint;
   said.part_term = of.hello.part.term.value;
+  said.zone = of.hello.zone;
   said.meaning = of.meaning;
   said.meanings = of.meanings;
   said.caf_node = of.caf_node;
@@ -60,7 +61,8 @@ result<introduction> decode_hello(bytes_view data) {
        said.feature_level,
        said.members_version,
        said.has_log,
-       {said.part_number, said.part_count, said.part_fingerprint, storage::term_number{said.part_term}}},
+       {said.part_number, said.part_count, said.part_fingerprint, storage::term_number{said.part_term}},
+       std::move(said.zone)},
       said.instance,
       said.meaning,
       std::move(said.meanings),

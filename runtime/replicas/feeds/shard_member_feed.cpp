@@ -39,6 +39,7 @@ void shard_member::note_placement(const members::state& cluster) {
   is_partial_ = cluster.partial;
   is_settled_ = place.settled;
   is_wanted_here_ = !cluster.partial || std::ranges::count(place.voters, place_.self.value) > 0;
+  has_substitute_ = std::ranges::count(place.substitutes, place_.self.value, &members::substitute::absent) > 0;
   update_holding();
 }
 
@@ -68,7 +69,8 @@ void shard_member::update_holding() {
     expect_ticks();
     feed_.tick(around_.host.now_ms(), false);
   }
-  if (is_fed() && is_wanted_here_ && replica_.raft_leader().value != 0 && replica_.is_member() && try_hold()) tell_leader();
+  if (is_fed() && is_wanted_here_ && replica_.raft_leader().value != 0 && replica_.is_member() && try_hold())
+    tell_leader();
   if (is_fed()) show_feed();
   place_.log.holdings().set_serves_reads(shard_, !is_fed() && replica_.level_once());
 }
@@ -88,7 +90,7 @@ void shard_member::tick_feed() {
   if (is_fed() || is_partial_ || drop_question_at_ms_ != 0) place_.log.maintain(shard_, now_ms);
   if (!is_fed() || is_wanted_here_ || !replica_.has_copy() || stopping_ || place_.integrity.is_quarantined()) return;
   if (mutated("copy-dropped-too-early")) return replica_.drop_copy({});
-  if (!is_settled_ || feed_.leader().value == 0 || now_ms < drop_question_at_ms_) return;
+  if (!is_settled_ || has_substitute_ || feed_.leader().value == 0 || now_ms < drop_question_at_ms_) return;
   drop_question_at_ms_ = now_ms + between_drop_questions_ms;
   drop_question_ = around_.host.random_below(std::uint64_t{1} << 63U);
   place_.links.send(feed_.leader(), shard_, frames::ask_end{*drop_question_});

@@ -4,8 +4,12 @@
 
 #include <algorithm>
 #include <boost/json.hpp>
+#include <cmath>
 #include <cstdio>
+#include <iostream>
+#include <map>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "protocols/command_line/exit_codes.hpp"
@@ -57,6 +61,51 @@ std::string health_in(const json::object& node) {
   return node.at("reached").as_bool() ? "unknown" : "unreachable";
 }
 
+/// A node that did not respond, or is of an earlier version, reports no sizes.
+std::string size_at(const json::object& of, std::string_view key) {
+  return of.contains(key) ? size_text(of.at(key).to_number<std::uint64_t>()) : "-";
+}
+
+std::uint64_t percent_copied(const json::object& move) {
+  return 100 * move.at("batches_copied").to_number<std::uint64_t>() /
+         std::max<std::uint64_t>(move.at("batches").to_number<std::uint64_t>(), 1);
+}
+
+std::string describe_move(const json::object& move) {
+  return "shard " + number_at(move, "shard") + " to " + text_at(move, "to") + ": " +
+         std::to_string(percent_copied(move)) + "% of " + size_at(move, "log_bytes") + " (" +
+         number_at(move, "batches_copied") + " of " + number_at(move, "batches") + " batches)";
+}
+
+void print_moves(const json::object& said) {
+  if (const auto* const moves = said.if_contains("moves"))
+    for (const auto& move : moves->as_array()) std::printf("copying %s\n", describe_move(move.as_object()).c_str());
+}
+
+void print_stored(const json::object& said) {
+  if (!said.contains("copies")) return;
+  std::vector<std::vector<std::string>> rows{{"STORED ON", "ZONE", "LOG", "DIRECTORY", "FREE", "SHARDS"}};
+  for (const auto& each : said.at("nodes").as_array()) {
+    const auto& node = each.as_object();
+    std::string shards = "-";
+    if (const auto* const held = node.if_contains("held")) {
+      shards = json::serialize(*held);
+      shards = shards.substr(1, shards.size() - 2);
+      if (held->as_array().empty()) shards = "none";
+      if (held->as_array().size() == said.at("shards").as_array().size()) shards = "all";
+    }
+    rows.push_back({text_at(node, "name"), text_at(node, "zone").empty() ? "-" : text_at(node, "zone"),
+                    size_at(node, "log_bytes"), size_at(node, "data_bytes"), size_at(node, "free_bytes"), shards});
+  }
+  std::printf("\n");
+  print_table(rows);
+  std::printf("\ncopies: %s\n", text_at(said, "copies").c_str());
+}
+
+void print_redundancy(const json::object& said, std::FILE* out) {
+  for (const auto& line : said.at("redundancy").as_array()) std::fprintf(out, "  - %s\n", line.as_string().c_str());
+}
+
 void print_nodes(const json::object& said) {
   std::vector<std::vector<std::string>> rows{
       {"NODE", "ADDRESS", "STANDING", "SINCE", "HEALTH", "BEHIND", "VOTES", "LEADS", "LEVEL"}};
@@ -72,10 +121,12 @@ void print_nodes(const json::object& said) {
     rows.push_back({text_at(each.as_object(), "name"), text_at(each.as_object(), "address"), "waiting to join", "", "",
                     "", "", "", ""});
   print_table(rows);
+  print_stored(said);
   std::printf("replicas: %s\n", number_at(said, "replicas").c_str());
   std::printf("%s of %zu shards are settled%s\n", number_at(said, "settled").c_str(),
               said.at("shards").as_array().size(),
               said.at("balancing").as_bool() ? "; rebalancing voters and leaders" : "");
+  print_moves(said);
   print_problems(said);
 }
 
@@ -91,9 +142,15 @@ std::string followers_of(const json::object& shard) {
   return all;
 }
 
+std::string rate_of(const json::object& shard) {
+  if (!shard.contains("events_per_s")) return "-";
+  const auto tenths = std::llround(shard.at("events_per_s").to_number<double>() * 10);
+  return std::to_string(tenths / 10) + "." + std::to_string(tenths % 10) + (shard.at("hot").as_bool() ? " hot" : "");
+}
+
 void print_shards(const json::object& said) {
-  std::vector<std::vector<std::string>> rows{
-      {"SHARD", "LEADER", "TERM", "VOTERS", "SETTLED", "COMMITTED", "FOLLOWERS (AS THE LEADER SEES THEM)"}};
+  std::vector<std::vector<std::string>> rows{{"SHARD", "LEADER", "TERM", "VOTERS", "SETTLED", "COMMITTED", "LOG",
+                                              "EVENTS/S", "FOLLOWERS (AS THE LEADER SEES THEM)"}};
   for (const auto& each : said.at("shards").as_array()) {
     const auto& one = each.as_object();
     std::string voters;
@@ -102,9 +159,10 @@ void print_shards(const json::object& said) {
     const auto* const settled = one.if_contains("settled");
     rows.push_back({number_at(one, "shard"), text_at(one, "leader").empty() ? "-" : text_at(one, "leader"),
                     number_at(one, "term"), voters, settled && settled->as_bool() ? "yes" : "no",
-                    number_at(one, "committed"), followers_of(one)});
+                    number_at(one, "committed"), size_at(one, "log_bytes"), rate_of(one), followers_of(one)});
   }
   print_table(rows);
+  print_moves(said);
   print_problems(said);
 }
 
@@ -124,7 +182,64 @@ json::object arguments_of(const cluster_change_options& options) {
   if (options.shard >= 0) all["shard"] = options.shard;
   if (options.replicas > 0) all["count"] = options.replicas;
   if (options.fewer_replicas) all["fewer_replicas"] = true;
+  if (!options.copies.empty()) all["copies"] = options.copies;
+  if (options.yes) all["confirmed"] = true;
   return all;
+}
+
+/// Prints a line for each tenth of a shard's copy.
+result<json::object> ask_for_change(const cluster_change_options& options) {
+  progress_line line(stderr, ::isatty(STDERR_FILENO) != 0);
+  std::map<std::string, std::uint64_t> shown_tenths;
+  const auto show_progress = [&](const json::object& now) {
+    if (options.json) return;
+    if (const auto* const moves = now.if_contains("moves"))
+      for (const auto& each : moves->as_array()) {
+        const auto& move = each.as_object();
+        auto& shown = shown_tenths[number_at(move, "shard") + text_at(move, "to")];
+        if (const auto tenths = percent_copied(move) / 10; std::exchange(shown, tenths) < tenths)
+          line.print_notice("copying " + describe_move(move));
+      }
+    line.show_count("shards settled", now.at("settled").to_number<std::uint64_t>(),
+                    now.at("shards").to_number<std::uint64_t>());
+  };
+  return ask_cluster(options.node, options.operation, arguments_of(options), show_progress, change_silence_max);
+}
+
+int show_copies(const cluster_change_options& options) {
+  auto said = ask_cluster(
+      options.node, "cluster", {}, [](const json::object&) {}, report_within);
+  if (said && !said->contains("copies"))
+    said =
+        failure(error_kind::conflict, "cluster_upgrading", "the node's version lacks this command: upgrade all nodes");
+  if (!said) return give_up("copies", said.error());
+  if (options.json) {
+    print_json({{"copies", said->at("copies")}, {"redundancy", said->at("redundancy")}});
+  } else {
+    std::printf("copies: %s\n", text_at(*said, "copies").c_str());
+    print_redundancy(*said, stdout);
+  }
+  return exit_done;
+}
+
+bool is_confirmed_on_terminal() {
+  if (::isatty(STDIN_FILENO) == 0) return false;
+  std::fputs("Drop the other copies? [y/N] ", stderr);
+  std::string response;
+  return std::getline(std::cin, response) && (response == "y" || response == "yes");
+}
+
+/// The node first says what would remain, and changes nothing until that is confirmed.
+result<json::object> change_copies(cluster_change_options options) {
+  const bool is_confirmed = std::exchange(options.yes, false);
+  BV_ASSIGN(auto said, ask_for_change(options));
+  if (!said.contains("needs_confirmation")) return said;
+  std::fputs("After this change:\n", stderr);
+  print_redundancy(said, stderr);
+  options.yes = is_confirmed || is_confirmed_on_terminal();
+  if (options.yes) return ask_for_change(options);
+  if (options.json) print_json(said);
+  return failure(error_kind::conflict, "not_confirmed", "nothing was changed: make a backup, and confirm with --yes");
 }
 
 }  // namespace
@@ -133,15 +248,8 @@ int run_nodes_command(const question_options& options) { return show("nodes", op
 int run_shards_command(const question_options& options) { return show("shards", options, print_shards); }
 
 int run_cluster_change_command(const cluster_change_options& options) {
-  const auto said = [&] {
-    progress_line line(stderr, ::isatty(STDERR_FILENO) != 0);
-    const auto show_settled = [&](const json::object& now) {
-      if (!options.json)
-        line.show_count("shards settled", now.at("settled").to_number<std::uint64_t>(),
-                        now.at("shards").to_number<std::uint64_t>());
-    };
-    return ask_cluster(options.node, options.operation, arguments_of(options), show_settled, change_silence_max);
-  }();
+  if (options.operation == "copies" && options.copies.empty()) return show_copies(options);
+  const auto said = options.operation == "copies" ? change_copies(options) : ask_for_change(options);
   if (!said) return give_up(options.operation, said.error());
   options.json ? print_json(*said) : print_nodes(*said);
   return exit_done;

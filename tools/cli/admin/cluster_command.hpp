@@ -14,11 +14,12 @@ int run_shards_command(const question_options& options);
 
 struct cluster_change_options {
   node_place node;
-  std::string operation;  ///< join, replace, drain, resume, remove, rebalance, replicas, transfer
+  std::string operation;  ///< join, replace, drain, resume, remove, rebalance, replicas, copies, transfer
   std::string name, with;
+  std::string copies;  ///< "all" or "replicas"; empty: only show the redundancy
   int shard = -1;
   int replicas = 0;
-  bool fewer_replicas = false, alive = false;
+  bool fewer_replicas = false, alive = false, yes = false;
   bool wait = true;
   bool json = false;
 };

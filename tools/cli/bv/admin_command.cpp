@@ -335,7 +335,7 @@ void add_cluster(CLI::App& admin, const std::shared_ptr<const node_place>& place
                "List the cluster's nodes, their health, and nodes waiting to join; exit code 1 if unhealthy",
                run_nodes_command);
   add_question(admin, place, call, "shards",
-               "List each shard's leader, voters and follower lag; exit code 1 if unhealthy", run_shards_command);
+               "List each shard's leader, voters, size, load and lag; exit code 1 if unhealthy", run_shards_command);
 
   const auto asked = std::make_shared<cluster_change_options>();
   const auto add_change = [&](const char* name, const char* about) {
@@ -360,7 +360,7 @@ void add_cluster(CLI::App& admin, const std::shared_ptr<const node_place>& place
   auto* replace = add_named("replace", "Permanently replace a member with a waiting node");
   replace->add_option("--with", asked->with, "The waiting node; default: the one with the same name");
   replace->add_flag("--alive", asked->alive, "Proceed even if the replaced node is alive and has the same name");
-  add_named("drain", "Move leadership off a node, and its votes if other nodes can take them");
+  add_named("drain", "Move leadership off a node, and its votes and shards if other nodes can take them");
   add_named("resume", "Return a drained node to service");
   add_named("remove", "Permanently remove a node")
       ->add_flag("--fewer-replicas", asked->fewer_replicas, "Proceed even if too few nodes remain for all replicas");
@@ -370,6 +370,10 @@ void add_cluster(CLI::App& admin, const std::shared_ptr<const node_place>& place
       ->required()
       ->check(CLI::Range(1, 7));
   replicas->add_flag("--fewer-replicas", asked->fewer_replicas, "Confirm a decrease");
+  auto* copies = add_change("copies", "Show the redundancy, or choose which nodes store a shard");
+  copies->add_option("where", asked->copies, "replicas: only the shard's voters; all: every node")
+      ->check(CLI::IsMember({"replicas", "all"}));
+  copies->add_flag("--yes", asked->yes, "Drop the other copies without asking");
   auto* transfer = add_change("transfer", "Transfer a shard's leadership to another voter");
   transfer->add_option("shard", asked->shard, "The shard number")->required()->check(CLI::Range(0, 1023));
   transfer->add_option("node", asked->name, "The node's name: [node] id in its config")->required();

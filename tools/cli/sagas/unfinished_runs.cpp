@@ -32,6 +32,7 @@ result<std::set<entity_key>> unfinished_runs_in(const storage::store_options& di
       if (runtime::wanted(ends, entity.type(), stored.ordinal)) keys.erase(entity);
     }
   };
+  BV_TRY(storage::check_directory_holds_all_shards(directory));
   BV_TRY(storage::scan_log(directory, visit));
   return keys;
 }

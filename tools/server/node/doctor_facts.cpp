@@ -72,6 +72,8 @@ void running_node::parts::start_doctor(const node_config& started_with) {
     for (auto& code : warnings()) conditions.push_back({std::move(code)});
     return doctor::encode_facts(facts);
   };
+  if (seat.links)
+    placement.start(cluster_node(), is_follower() ? nullptr : &store, started_with, seat.options.group.copying);
   doctor_facts.start(gather, [this] {
     doctor::record_disk_use(config.node.data_dir, time.now());
     if (ready->check()) disk_usage->update();  // a log that is being copied would look like growth

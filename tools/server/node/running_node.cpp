@@ -42,6 +42,7 @@ result<void> running_node::stop() {
     // tidy-allow: sleep: as long as was asked for
     std::this_thread::sleep_for(parts_->config.node.stop_delay);
   parts_->doctor_facts.stop();
+  parts_->placement.stop();
   parts_->protocols->stop();
   if (parts_->door) parts_->door->stop();
   parts_->measured.reset();
@@ -69,7 +70,7 @@ result<void> running_node::ready() { return parts_->ready->check(); }
 
 void running_node::check_replicas() {
   if (const auto* const members = parts_->cluster_node().members())
-    parts_->replicas.observe(parts_->config, *members, parts_->log);
+    parts_->replicas.observe(parts_->config, *members, parts_->log, parts_->is_follower());
 }
 
 result<void> running_node::wait_until_ready(std::chrono::milliseconds at_most) {

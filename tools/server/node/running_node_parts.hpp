@@ -18,6 +18,7 @@
 #include "storage/store.hpp"
 #include "tools/server/node/apps/stored_entities.hpp"
 #include "tools/server/node/cluster/cluster_start.hpp"
+#include "tools/server/node/cluster/placement_meter.hpp"
 #include "tools/server/node/cluster/replica_setting.hpp"
 #include "tools/server/node/data_folder/outbound_checks.hpp"
 #include "tools/server/node/data_folder/run_marker.hpp"
@@ -59,6 +60,7 @@ struct running_node::parts {
   std::optional<error> lost_files;                     ///< of the log, while the node runs
   std::shared_ptr<const storage::file_cipher> cipher;  ///< the store's; null without encryption
   doctor::fact_collector doctor_facts;                 ///< outlives the links that poll it; stop() ends its thread
+  placement_meter placement;                           ///< likewise
   storage::store store;
   runtime::scheduler actors;
   std::unique_ptr<sagas::timer> later;
@@ -90,6 +92,12 @@ struct running_node::parts {
   [[nodiscard]] bool is_passive() const { return region && !region->is_primary(); }
   /// The node that `[cluster]` describes: on a follower, that of its local cluster.
   [[nodiscard]] runtime::node& cluster_node() const { return region ? region->site().cluster_node() : *node; }
+  /// A follower's local cluster always has whole copies.
+  [[nodiscard]] cluster_settings cluster_config() const {
+    auto settings = config.cluster;
+    settings.partial = settings.partial && !is_follower();
+    return settings;
+  }
   [[nodiscard]] runtime::cluster_status cluster_for_clients() const;
   [[nodiscard]] result<void> health();
 

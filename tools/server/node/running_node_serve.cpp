@@ -11,6 +11,7 @@
 #include "sagas/engine/timeline/timeline.hpp"
 #include "storage/archive/capture.hpp"
 #include "tools/server/node/clock/clock_report.hpp"
+#include "tools/server/node/cluster/cluster_report.hpp"
 #include "tools/server/node/config/region_settings.hpp"
 #include "tools/server/node/config/settings.hpp"
 #include "tools/server/node/encryption/key_usage.hpp"
@@ -142,6 +143,8 @@ edge::environment running_node::parts::surroundings() {
   around.metrics = [this](edge::metrics_format format) { return metrics(format); };
   around.operations = [this] { return operations(); };
   around.usage_report = [this] { return disk_usage->recent_report(); };
+  if (!config.cluster.seeds.empty())
+    around.placement_report = [this] { return placement_text(placement_meter::survey(cluster_node())); };
   around.warnings = [this] { return warnings(); };
   around.staging_backup = [this](storage::backup_file_sink sink) {
     return backup(backup_target::anywhere, std::move(sink));
@@ -167,6 +170,9 @@ std::vector<std::string> running_node::parts::warnings() const {
   if (cluster_apps.differs() || region_apps.differs()) codes.emplace_back(app_agreement::code);
   if (const auto* const members = cluster_node().members(); members && replicas_differ(config.cluster, *members->now()))
     codes.emplace_back("replicas_differ");
+  if (const auto* const members = cluster_node().members();
+      members && !is_follower() && copies_differ(config.cluster, *members->now()))
+    codes.emplace_back("copies_differ");
   if (supervisor.is_skewed()) codes.emplace_back("clock_skewed");
   if (protocols) protocols->add_warnings(codes);
   if (node) add_integrity_warnings(integrity_of(*node, cluster_node()), codes);
@@ -192,7 +198,7 @@ std::vector<std::unique_ptr<admin::operation>> running_node::parts::operations()
   all.push_back(make_check_operation(*node, config.node.id));
   all.push_back(backup(backup_target::outside_data_dir));
   if (seat.links)
-    for (auto& one : make_cluster_operations(cluster_node(), cluster_apps, config.cluster))
+    for (auto& one : make_cluster_operations(cluster_node(), cluster_apps, cluster_config(), is_follower()))
       all.push_back(std::move(one));
   if (region) all.push_back(make_region_operation(region->site()));
   all.push_back(make_read_models_operation(node->read_models()));
@@ -207,10 +213,11 @@ std::string running_node::parts::metrics(edge::metrics_format format) {
   const auto seen = node->metrics();
   const auto cluster = cluster_node().cluster();
   const auto serves = ready->check();
-  const auto add_others = [this](edge::metrics& page) {
+  const auto add_others = [&](edge::metrics& page) {
     protocols->measure(page);
     rejections->measure(page);
     disk_usage->add_metrics(page);
+    measure_placement(cluster, node->events(), seat.options.group.copying.get(), page);
     measure_clock(supervisor.status(), page);
     measure_integrity(integrity_of(*node, cluster_node()), page);
     if (region) measure_region(region->site().status(), holds_payments(*node, hosted), page);

@@ -145,6 +145,7 @@ result<void> running_node::parts::find_seat(folder_history history, const std::f
   auto of_cluster = config;
   if (region) of_cluster.of<region_settings>().starts_as_primary = !is_follower();
   if (region) of_cluster.cluster.shards = region->cluster_shards();
+  if (is_follower()) of_cluster.cluster.partial = false;
   if (is_follower()) history.has_log = false;  // the mirror is not the local cluster's log
   BV_TRY(protocols->wait([this] {
     const std::lock_guard lock(waits_mutex);
@@ -206,7 +207,9 @@ result<void> running_node::parts::make_node() {
   BV_ASSIGN(options.settings, domain_settings(config, whole));
   if (seat.links) {
     seat.options.readiness = [this] { return ready->check().and_then([this] { return check_health(whole); }); };
-    seat.options.facts = [this](std::uint64_t request_id) { return doctor_facts.poll(request_id); };
+    seat.options.facts = [this](std::uint64_t request_id) {
+      return placement_meter::is_own_request(request_id) ? placement.poll(request_id) : doctor_facts.poll(request_id);
+    };
     seat.options.on_expelled = [this](const error& why) { expel(why); };
     seat.options.may_wait_for_peers = true;
     options.cluster = seat.options;

@@ -2,10 +2,13 @@
 
 #include <algorithm>
 #include <boost/json.hpp>
+#include <cctype>
+#include <cmath>
 #include <optional>
 #include <utility>
 
 #include "base/time.hpp"
+#include "tools/server/node/cluster/placement_report.hpp"
 
 namespace bv::tools {
 namespace {
@@ -38,6 +41,7 @@ json::object node_report(const cluster_status& seen, const members::node& one) {
   json::object text{{"name", one.name},
                     {"id", std::to_string(one.id)},
                     {"address", one.address},
+                    {"zone", one.zone},
                     {"standing", std::string(to_string(one.standing))},
                     {"since", one.since == timestamp{} ? "" : to_rfc3339(one.since)},
                     {"feature_level", one.feature_level},
@@ -81,6 +85,60 @@ json::array problems_of(const cluster_status& seen, std::size_t led) {
   return all;
 }
 
+void add_stored(const placement_facts& facts, json::object& node) {
+  json::array held;
+  std::uint64_t log_bytes = 0;
+  for (const auto& [shard, load] : facts.held) {
+    held.emplace_back(shard);
+    log_bytes += load.log_bytes;
+  }
+  node["held"] = std::move(held);
+  node["log_bytes"] = log_bytes;
+  node["data_bytes"] = facts.data_bytes;
+  if (facts.disk_bytes > 0) node["free_bytes"] = facts.free_bytes;
+}
+
+/// A shard is hot if it has more than twice the average rate of the others, and at least ten events per second.
+void add_loads(const placement_survey& seen, json::array& shards) {
+  constexpr double hot_factor = 2, hot_events_per_s_min = 10;
+  double total_per_s = 0;
+  for (std::size_t i = 0; i < shards.size(); ++i) total_per_s += seen.load_of(i).value_or(shard_load{}).events_per_s;
+  for (std::size_t i = 0; i < shards.size(); ++i) {
+    auto& shard = shards[i].as_object();
+    json::array holders;
+    for (const auto& member : seen.cluster.members->state.nodes)
+      if (const auto* const facts = seen.facts_of(member.id);
+          facts && facts->held.contains(static_cast<std::uint16_t>(i)))
+        holders.emplace_back(member.name);
+    shard["holders"] = std::move(holders);
+    const auto load = seen.load_of(i);
+    if (!load) continue;
+    shard["log_bytes"] = load->log_bytes;
+    shard["events_per_s"] = std::round(load->events_per_s * 10) / 10;
+    shard["hot"] =
+        load->events_per_s >= hot_events_per_s_min &&
+        load->events_per_s * static_cast<double>(shards.size() - 1) > hot_factor * (total_per_s - load->events_per_s);
+  }
+}
+
+json::value with_camel_case_names(const json::value& value) {
+  if (const auto* const items = value.if_array()) {
+    json::array converted;
+    converted.reserve(items->size());
+    for (const auto& item : *items) converted.push_back(with_camel_case_names(item));
+    return converted;
+  }
+  if (!value.is_object()) return value;
+  json::object converted;
+  for (const auto& [key, member] : value.get_object()) {
+    std::string name(key);
+    for (auto at = name.find('_'); at != name.npos; at = name.find('_'))
+      name.replace(at, 2, 1, static_cast<char>(std::toupper(name[at + 1])));
+    converted[name] = with_camel_case_names(member);
+  }
+  return converted;
+}
+
 }  // namespace
 
 member_health health_of(const runtime::peer_status& who) {
@@ -110,6 +168,7 @@ json::object cluster_report(const cluster_status& seen) {
       std::ranges::count_if(seen.shards, [](const auto& one) { return one.leader != runtime::node_id{}; }));
   return {{"node", self == seen.nodes.end() ? "" : self->name},
           {"replicas", now.replicas},
+          {"copies", now.partial ? "replicas" : "all"},
           {"nodes", std::move(nodes)},
           {"waiting", std::move(waiting)},
           {"shards", std::move(shards)},
@@ -117,6 +176,32 @@ json::object cluster_report(const cluster_status& seen) {
           {"settled", now.shards.size() - members::unsettled(now)},
           {"balancing", now.balancing},
           {"problems", problems_of(seen, led)}};
+}
+
+json::array moves_report(const placement_survey& seen) {
+  json::array moves;
+  for (const auto& move : moves_of(seen.cluster))
+    moves.push_back(json::object{{"shard", move.shard},
+                                 {"to", name_of(seen.cluster.members->state, move.node)},
+                                 {"batches_copied", move.batches_copied},
+                                 {"batches", move.batches},
+                                 {"log_bytes", seen.load_of(move.shard).value_or(shard_load{}).log_bytes}});
+  return moves;
+}
+
+json::object cluster_report(const placement_survey& seen) {
+  auto report = cluster_report(seen.cluster);
+  const auto& nodes = seen.cluster.members->state.nodes;
+  for (std::size_t i = 0; i < nodes.size(); ++i)
+    if (const auto* const facts = seen.facts_of(nodes[i].id)) add_stored(*facts, report.at("nodes").at(i).as_object());
+  add_loads(seen, report.at("shards").as_array());
+  report["moves"] = moves_report(seen);
+  report["warnings"] = json::value_from(placement_warnings(seen));
+  return report;
+}
+
+std::string placement_text(const placement_survey& seen) {
+  return json::serialize(with_camel_case_names(cluster_report(seen)));
 }
 
 }  // namespace bv::tools

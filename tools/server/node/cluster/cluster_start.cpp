@@ -8,6 +8,7 @@
 #include "base/schema/evolution/stored_meaning.hpp"
 #include "protocols/basp/middleman.hpp"
 #include "runtime/cluster/features.hpp"
+#include "runtime/replication/copy_limits.hpp"
 #include "storage/backup/epoch.hpp"
 #include "storage/rocks/files/directory_check.hpp"
 #include "tools/server/node/config/region_settings.hpp"
@@ -41,7 +42,8 @@ runtime::node_hello hello_of(const node_config& config, const node_identity& ide
           .cluster = identity.cluster ? identity.cluster->founded.cluster : 0,
           .name = config.node.id,
           .address = to_text(config.cluster.listen),
-          .feature_level = runtime::own_feature_level()};
+          .feature_level = runtime::own_feature_level(),
+          .zone = config.node.zone};
 }
 
 /// The id stays the same over starts, also before there is a cluster: others may have put it into the charter already.
@@ -170,6 +172,8 @@ result<cluster_seat> take_seat(caf::actor_system& actors, const node_config& con
                   .lost_after = std::chrono::seconds{config.cluster.dead_node_timeout_s},
                   .group = {}};
   seat.options.group.consensus.election_timeout_ms = config.cluster.election_timeout_ms;
+  seat.options.group.copying = std::make_shared<replication::copy_limits>(config.cluster.move_bytes_per_s);
+  seat.options.founds_partial = config.cluster.partial;
   return seat;
 }
 

@@ -36,6 +36,7 @@ struct node_settings {
   std::chrono::milliseconds stop_delay{0};
   std::optional<std::vector<std::string>> apps = {};  ///< nothing: the program's default
   std::chrono::milliseconds clock_tolerance{10'000};
+  std::string zone = {};  ///< empty: none
 };
 
 struct cluster_settings {
@@ -49,6 +50,8 @@ struct cluster_settings {
   bool insecure = false;
   std::string certificate, key, authority;  ///< PEM files
   std::string bind;                         ///< an IP address; empty: the host of `listen`
+  bool partial = false;                     ///< `copies = "replicas"`
+  std::uint64_t move_bytes_per_s = 0;       ///< 0: unlimited
   /// The local address of the socket. Other nodes know this one by `listen`.
   [[nodiscard]] listen_address bound() const { return {bind.empty() ? listen.host : bind, listen.port}; }
   /// Without seeds a node is alone.

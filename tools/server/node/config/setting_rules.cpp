@@ -106,6 +106,7 @@ std::vector<effect_rule> effect_rules() {
       {{"cluster", "* -seeds -shards -replicas"},
        when_default("seeds"),
        "a node without [cluster] seeds is a single node"},
+      {{"node", "zone"}, when_default("seeds", "cluster"), "a node without [cluster] seeds is a single node"},
       {{"region", "* -name"}, when_default("name"), "[region] name is not set"},
 
       {{"rates", "*"}, in_dev_mode, dev_mode},
@@ -191,6 +192,7 @@ std::span<const first_start_rule> first_start_rules() {
   static constexpr first_start_rule rules[] = {
       {{"cluster", "shards"}, "restore the previous value, or the node will not start"},
       {{"cluster", "replicas"}, "run `bv admin replicas` unless you already have, then restart the node"},
+      {{"cluster", "copies"}, "run `bv admin copies` unless you already have, then restart the node"},
       {{"region", "starts_as"}, "change the role with `bv region`"},
       {{"amqp.out.NAME kafka.out.NAME postgres.out.NAME", "start"}, "send earlier events with `bv connectors replay`"},
   };
@@ -198,7 +200,7 @@ std::span<const first_start_rule> first_start_rules() {
 }
 
 /// Not listed: paths, secret references and addresses, which may differ between machines; live keys, because nodes
-/// compare when they connect; and `apps`, `shards` and `replicas`, which have their own checks.
+/// compare when they connect; and `apps`, `shards`, `replicas` and `copies`, which have their own checks.
 std::span<const sharing_rule> sharing_rules() {
   static constexpr sharing_rule rules[] = {
       {{"retention", "*"}, sharing_scope::both_regions},

@@ -33,6 +33,12 @@ result<std::string> parse_id(std::string_view id) {
                  "\" is not a valid node id; it must be 1 to 64 of letters, digits, '.', '_' and '-'");
 }
 
+result<std::string> parse_zone(std::string_view zone) {
+  if (zone.empty() || parse_id(zone)) return std::string(zone);
+  return refused(config::quoted(zone) +
+                 " is not a valid zone; it must be 1 to 64 of letters, digits, '.', '_' and '-'");
+}
+
 result<std::string> parse_data_dir(std::string_view folder) {
   if (folder.empty()) return refused("it must name a directory");
   BV_TRY(config::check_path(folder));
@@ -45,6 +51,7 @@ result<app_names> parse_apps(const app_names& names) { return names == app_names
 config::table node_table() {
   return table_of<node_settings>("node")
       .key("id", config::text("1 to 64 of letters, digits, '.', '_' and '-'", parse_id), &node_settings::id)
+      .key("zone", config::text("up to 64 of letters, digits, '.', '_' and '-'", parse_zone), &node_settings::zone)
       .key("data_dir", config::text("a directory; created if missing", parse_data_dir), &node_settings::data_dir)
       .key("apps", config::list("a list of applications; [] for none", parse_apps), &node_settings::apps)
       .key("sample_data", config::boolean(), &node_settings::sample_data)
@@ -82,6 +89,9 @@ config::problems check_cluster(const cluster_settings& cluster) {
         "true on a trusted private network");
   if (cluster.link_timeout_ms && *cluster.link_timeout_ms < 2 * cluster.election_timeout_ms)
     wrong("it must be at least twice election_timeout_ms, because a closed link starts an election", "link_timeout_ms");
+  // A slower copy would pause for so long between two chunks that it counts as stalled.
+  if (cluster.move_bytes_per_s > 0 && cluster.move_bytes_per_s < 65'536)
+    wrong("it must be 0 (unlimited), or at least 65536", "move_bytes_per_s");
   if (cluster.insecure && any_file) wrong("insecure = true and certificates contradict each other");
   if (!cluster.wanted() && cluster.replicas > 1) wrong("it must be 1 on a node without seeds", "replicas");
   if (cluster.wanted() && cluster.replicas > cluster.seeds.size())
@@ -91,22 +101,36 @@ config::problems check_cluster(const cluster_settings& cluster) {
 }
 
 config::table cluster_table() {
-  return table_of<cluster_settings>("cluster")
-      .key("listen", config::address(), &cluster_settings::listen)
-      .key("bind", config::text("an IP address", parse_bind_address), &cluster_settings::bind)
-      .key("seeds",
-           config::list("a list of HOST:PORT of the cluster's founding nodes; empty for a single node", parse_seeds),
-           &cluster_settings::seeds)
-      .key("shards", integer(1, 1024), &cluster_settings::shards)
-      .key("replicas", integer(1, 7), &cluster_settings::replicas)
-      .key("dead_node_timeout_s", integer(0, 604'800), &cluster_settings::dead_node_timeout_s)
-      .key("election_timeout_ms", integer(300, 5000), &cluster_settings::election_timeout_ms)
-      .key("link_timeout_ms", integer(1000, 60'000), &cluster_settings::link_timeout_ms)
-      .key("insecure", config::boolean(), &cluster_settings::insecure)
-      .key("certificate", config::file(), &cluster_settings::certificate)
-      .key("key", config::file(), &cluster_settings::key)
-      .key("authority", config::file(), &cluster_settings::authority)
-      .check(check_cluster);
+  config::table table =
+      table_of<cluster_settings>("cluster")
+          .key("listen", config::address(), &cluster_settings::listen)
+          .key("bind", config::text("an IP address", parse_bind_address), &cluster_settings::bind)
+          .key(
+              "seeds",
+              config::list("a list of HOST:PORT of the cluster's founding nodes; empty for a single node", parse_seeds),
+              &cluster_settings::seeds)
+          .key("shards", integer(1, 1024), &cluster_settings::shards)
+          .key("replicas", integer(1, 7), &cluster_settings::replicas)
+          .key("copies", config::choice<bool>(R"("all" or "replicas")", {{"all", false}, {"replicas", true}}),
+               &cluster_settings::partial)
+          .key("move_bytes_per_s", integer(0, std::int64_t{1} << 40), &cluster_settings::move_bytes_per_s)
+          .key("dead_node_timeout_s", integer(0, 604'800), &cluster_settings::dead_node_timeout_s)
+          .key("election_timeout_ms", integer(300, 5000), &cluster_settings::election_timeout_ms)
+          .key("link_timeout_ms", integer(1000, 60'000), &cluster_settings::link_timeout_ms)
+          .key("insecure", config::boolean(), &cluster_settings::insecure)
+          .key("certificate", config::file(), &cluster_settings::certificate)
+          .key("key", config::file(), &cluster_settings::key)
+          .key("authority", config::file(), &cluster_settings::authority);
+  table.check = [](const config::values& all) {
+    const auto& cluster = all.of<cluster_settings>();
+    auto found = check_cluster(cluster);
+    if (cluster.partial && all.of<storage_settings>().format < 2)
+      found.push_back({error_kind::invalid, "config_value",
+                       "a node cannot drop copies with [storage] format = 1; remove one of the two settings",
+                       "copies"});
+    return found;
+  };
+  return table;
 }
 
 result<std::string> parse_region_name(std::string_view name) {

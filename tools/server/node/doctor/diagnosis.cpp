@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "tools/server/node/cluster/cluster_report.hpp"
+#include "tools/server/node/cluster/placement_report.hpp"
 #include "tools/server/node/doctor/advice.hpp"
 
 namespace bv::tools::doctor {
@@ -36,6 +37,7 @@ class rule_run {
 
   diagnosis run() && {
     check_voters();
+    check_zones();
     for (const auto& member : facts_.cluster.nodes)
       if (member.standing < runtime::members::standing::leaving || member.self) check_member(member);
     check_backups();
@@ -83,6 +85,11 @@ class rule_run {
       report("too_few_voters", {}, "a shard has fewer voters than intended (" + counts + ")");
     else if (leaderless == 0)
       pass("voters", {}, counts);
+  }
+
+  void check_zones() {
+    if (!facts_.cluster.members) return;
+    for (auto& warning : zone_warnings(facts_.cluster.members->state)) report("zone_at_risk", {}, std::move(warning));
   }
 
   void check_member(const runtime::peer_status& member) {

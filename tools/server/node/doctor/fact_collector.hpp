@@ -1,5 +1,6 @@
 #pragma once
 
+#include <chrono>
 #include <condition_variable>
 #include <cstdint>
 #include <deque>
@@ -16,8 +17,9 @@ class fact_collector {
  public:
   static constexpr const char* pending = "pending";
 
-  /// `gather` returns the encoded facts. `sample` runs every ten minutes. What they use must live until stop().
-  void start(std::function<std::string()> gather, std::function<void()> sample);
+  /// `gather` returns the encoded facts. `sample` runs once per `interval`. What they use must live until stop().
+  void start(std::function<std::string()> gather, std::function<void()> sample,
+             std::chrono::seconds interval = std::chrono::minutes{10});
   void stop() { thread_ = std::jthread(); }
 
   /// Facts that were gathered after the first call with this ID, or `pending`. Does not block.

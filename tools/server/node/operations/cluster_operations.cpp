@@ -9,6 +9,8 @@
 #include "tools/server/node/cluster/cluster_progress.hpp"
 #include "tools/server/node/cluster/cluster_report.hpp"
 #include "tools/server/node/cluster/cluster_start.hpp"
+#include "tools/server/node/cluster/placement_meter.hpp"
+#include "tools/server/node/cluster/placement_report.hpp"
 #include "tools/server/node/cluster/replica_setting.hpp"
 #include "tools/server/node/operations/bad_arguments.hpp"
 
@@ -22,14 +24,13 @@ using namespace std::chrono_literals;
 using runtime::cluster_status;
 using state = members::state;
 
-/// Nodes that answer do so in milliseconds.
-constexpr auto answers_within = 2s;
-
 /// A node with other applications keeps its health, because a rolling restart that changes them must go on.
 json::object survey_report(const runtime::node& node, const app_agreement& apps, const cluster_settings& settings) {
-  const auto seen = node.survey(answers_within);
+  const auto seen = placement_meter::survey(node);
   auto report = cluster_report(seen);
-  report["warnings"] = json::value_from(replica_warnings(settings, *seen.members));
+  for (const auto& line : replica_warnings(settings, *seen.cluster.members))
+    report.at("warnings").as_array().emplace_back(line);
+  report["redundancy"] = json::value_from(describe_redundancy(seen.cluster.members->state));
   for (const auto& line : apps.problems()) report.at("problems").as_array().emplace_back(line);
   return report;
 }
@@ -37,9 +38,9 @@ json::object survey_report(const runtime::node& node, const app_agreement& apps,
 // --- What is asked of it -----------------------------------------------------------------------------------------
 
 struct arguments {
-  std::string name, with;
+  std::string name, with, copies;
   std::uint16_t shard = 0, count = 0;
-  bool has_shard = false, fewer_replicas = false, alive = false, wait = true;
+  bool has_shard = false, fewer_replicas = false, alive = false, wait = true, confirmed = false;
 };
 
 result<arguments> read_arguments(const json::object& from, std::string_view takes) {
@@ -52,6 +53,10 @@ result<arguments> read_arguments(const json::object& from, std::string_view take
       read.name = value.as_string();
     else if (key == "with" && value.is_string())
       read.with = value.as_string();
+    else if (key == "copies" && (value == "all" || value == "replicas"))
+      read.copies = value.as_string();
+    else if (key == "confirmed" && value.is_bool())
+      read.confirmed = value.as_bool();
     else if (key == "shard" && value.is_int64() && value.as_int64() >= 0 && value.as_int64() <= UINT16_MAX)
       read.has_shard = true, read.shard = static_cast<std::uint16_t>(value.as_int64());
     else if (key == "count" && value.is_int64() && value.as_int64() >= 0 && value.as_int64() <= UINT16_MAX)
@@ -68,6 +73,8 @@ result<arguments> read_arguments(const json::object& from, std::string_view take
   if (takes.find("name") != takes.npos && read.name.empty()) return bad_arguments("specify the node", "name");
   if (takes.find("shard") != takes.npos && !read.has_shard) return bad_arguments("specify the shard", "shard");
   if (takes.find("count") != takes.npos && read.count == 0) return bad_arguments("specify the replicas", "count");
+  if (takes.find("copies") != takes.npos && read.copies.empty())
+    return bad_arguments("specify all or replicas", "copies");
   return read;
 }
 
@@ -77,7 +84,7 @@ result<members::identity> waiting_node(const cluster_status& seen, const std::st
     return failure(error_kind::conflict, "feature_level_too_low",
                    "node " + name + " could not read the cluster's log: start a newer version on it", "name");
   if (found != seen.waiting.end())
-    return members::identity{found->node.value, found->name, found->address, found->feature_level};
+    return members::identity{found->node.value, found->name, found->address, found->feature_level, found->zone};
   std::string others;
   for (const auto& one : seen.waiting) others += (others.empty() ? "" : ", ") + one.name;
   return failure(error_kind::not_found, "not_waiting",
@@ -132,6 +139,7 @@ constexpr change changes[] = {
      [](const arguments& asked, const cluster_status& seen) -> result<members::command> {
        BV_ASSIGN(auto who, waiting_node(seen, asked.with.empty() ? asked.name : asked.with));
        BV_TRY(check_gone(asked, seen));
+       BV_TRY(check_not_last_copy(seen, asked.name));
        return members::replace{asked.name, std::move(who)};
      },
      [](const arguments&, const cluster_status& seen) {
@@ -140,7 +148,8 @@ constexpr change changes[] = {
               });
      }},
     {"drain", "name",
-     [](const arguments& asked, const cluster_status&) -> result<members::command> {
+     [](const arguments& asked, const cluster_status& seen) -> result<members::command> {
+       BV_TRY(check_not_last_copy(seen, asked.name));
        return members::drain{asked.name};
      },
      [](const arguments& asked, const cluster_status& seen) {
@@ -152,7 +161,8 @@ constexpr change changes[] = {
      },
      [](const arguments&, const cluster_status& seen) { return settled(seen.members->state); }},
     {"remove", "name, fewer_replicas",
-     [](const arguments& asked, const cluster_status&) -> result<members::command> {
+     [](const arguments& asked, const cluster_status& seen) -> result<members::command> {
+       BV_TRY(check_not_last_copy(seen, asked.name));
        return members::remove{asked.name, asked.fewer_replicas};
      },
      [](const arguments& asked, const cluster_status& seen) {
@@ -171,6 +181,15 @@ constexpr change changes[] = {
        return members::set_replicas{asked.count, asked.fewer_replicas};
      },
      [](const arguments&, const cluster_status& seen) { return settled(seen.members->state); }},
+    {"copies", "copies, confirmed",
+     [](const arguments& asked, const cluster_status& seen) -> result<members::command> {
+       const members::set_copies cmd{asked.copies == "replicas"};
+       if (cmd.partial == seen.members->state.partial) return cmd;
+       BV_TRY(members::check_supports_partial_copies(seen.members->state));
+       if (cmd.partial) BV_TRY(check_members_healthy(seen));
+       return cmd;
+     },
+     [](const arguments&, const cluster_status& seen) { return settled(seen.members->state); }},
     {"transfer", "shard, name",
      [](const arguments& asked, const cluster_status&) -> result<members::command> {
        return members::prefer{asked.shard, asked.name};
@@ -183,15 +202,24 @@ constexpr change changes[] = {
 
 class change_operation final : public admin::operation {
  public:
-  change_operation(runtime::node& of, const app_agreement& apps, cluster_settings settings, const change& what)
-      : of_(of), apps_(apps), settings_(std::move(settings)), what_(what) {}
+  change_operation(runtime::node& of, const app_agreement& apps, cluster_settings settings, const change& what,
+                   bool is_follower)
+      : of_(of), apps_(apps), settings_(std::move(settings)), what_(what), is_follower_(is_follower) {}
 
   std::string_view name() const override { return what_.name; }
   bool alone() const override { return false; }
 
   result<json::object> run(const json::object& given, const admin::running& now) override {
     BV_ASSIGN(const auto asked, read_arguments(given, what_.takes));
-    BV_ASSIGN(const auto command, what_.command(asked, of_.survey(answers_within)));
+    const auto seen = placement_meter::survey(of_);
+    BV_ASSIGN(const auto command, what_.command(asked, seen.cluster));
+    BV_ASSIGN(const auto planned, plan(command, seen));
+    if (planned.partial && !seen.cluster.members->state.partial) {
+      BV_TRY(check_can_drop_copies(seen));
+      if (!asked.confirmed)
+        return json::object{{"needs_confirmation", true},
+                            {"redundancy", json::value_from(describe_redundancy(planned))}};
+    }
     BV_ASSIGN(const auto version, ask(command, now));
     if (asked.wait) BV_TRY(wait_until_done(asked, version, now));
     return survey_report(of_, apps_, settings_);
@@ -204,29 +232,55 @@ class change_operation final : public admin::operation {
   static constexpr auto patience = 30s;
 
   /// How often it is looked whether anything moves.
-  static constexpr auto between_surveys = 5s;
+  static constexpr auto between_surveys = 1s;
 
-  /// What is done is what the log says, once it has come here.
+  /// The state that the command leads to. If this node's view rejects the command, the leader decides.
+  result<state> plan(const members::command& command, const placement_survey& seen) const {
+    const auto& current = seen.cluster.members->state;
+    if (!current.partial && !std::holds_alternative<members::set_copies>(command)) return current;
+    const auto key = members::key();
+    auto planned = members::forecast(current, command, {{}, key, 0, {}, {}, 0, of_.known()}).value_or(current);
+    BV_TRY(check_room(seen, planned));
+    return planned;
+  }
+
+  result<void> check_can_drop_copies(const placement_survey& seen) const {
+    if (is_follower_)
+      return failure(error_kind::conflict, "region_read_only", "the nodes of a follower region keep all shards");
+    for (const auto& peer : seen.cluster.nodes)
+      if (const auto* const facts = seen.facts_of(peer.node.value); facts && facts->format < 2)
+        return failure(error_kind::conflict, "format_too_old",
+                       "node " + peer.name + " cannot drop copies: remove its [storage] format, and restart it");
+    return {};
+  }
+
+  /// What is done is what the log says, once it has come here. Where shards move, the nodes must also have them.
   result<void> wait_until_done(const arguments& asked, std::uint64_t version, const admin::running& now) {
-    cluster_progress moves;
+    cluster_progress progress;
+    json::array moves;
     auto next_survey = std::chrono::steady_clock::now();
     while (true) {
       const auto seen = of_.cluster();
-      if (seen.members->version >= version && what_.done(asked, seen)) return {};
-      if (const auto at = std::chrono::steady_clock::now(); at >= next_survey) {
-        const auto surveyed = of_.survey(answers_within);
-        if (moves.stuck(surveyed, at)) return failure(stuck(surveyed));
-        next_survey = at + between_surveys;
+      const bool is_placed = seen.members->version >= version && what_.done(asked, seen);
+      const bool moves_shards = what_.name == "copies" || (seen.members->state.partial && what_.name != "transfer");
+      if (is_placed && !moves_shards) return {};
+      if (is_placed || std::chrono::steady_clock::now() >= next_survey) {
+        const auto surveyed = placement_meter::survey(of_);
+        if (is_placed && are_copies_in_place(surveyed)) return {};
+        if (progress.stuck(surveyed.cluster, std::chrono::steady_clock::now())) return failure(stuck(surveyed));
+        moves = moves_report(surveyed);
+        next_survey = std::chrono::steady_clock::now() + between_surveys;
       }
-      BV_TRY(wait(seen, now));
+      BV_TRY(wait(seen, now, moves));
     }
   }
 
-  static error stuck(const cluster_status& seen) {
-    const auto& now = seen.members->state;
+  static error stuck(const placement_survey& seen) {
+    const auto& now = seen.cluster.members->state;
     std::string why;
     const auto report = cluster_report(seen);
-    for (const auto& one : report.at("problems").as_array()) why += "; " + std::string(one.as_string());
+    for (const auto* const list : {"problems", "warnings"})
+      for (const auto& one : report.at(list).as_array()) why += "; " + std::string(one.as_string());
     return {error_kind::timeout, "no_progress",
             "no progress for " + std::to_string(cluster_progress::patience.count()) + " s, and " +
                 std::to_string(now.shards.size() - members::unsettled(now)) + " of " +
@@ -235,12 +289,13 @@ class change_operation final : public admin::operation {
   }
 
   /// Until the members change, or the next word is due.
-  result<void> wait(const cluster_status& seen, const admin::running& now) {
+  result<void> wait(const cluster_status& seen, const admin::running& now, const json::array& moves = {}) {
     if (now.stop.stop_requested())
       return failure(error_kind::unavailable, "cancelled",
                      "the request was cancelled; the change continues in the background");
     now.progress({{"settled", seen.members->state.shards.size() - members::unsettled(seen.members->state)},
-                  {"shards", seen.members->state.shards.size()}});
+                  {"shards", seen.members->state.shards.size()},
+                  {"moves", moves}});
     const auto known = seen.members->version;
     static_cast<void>(
         of_.members()->wait([known](const auto& view) { return view.version > known; }, now.stop, between_words));
@@ -284,6 +339,7 @@ class change_operation final : public admin::operation {
   const app_agreement& apps_;
   const cluster_settings settings_;
   const change& what_;
+  const bool is_follower_;
 };
 
 class cluster_operation final : public admin::operation {
@@ -306,10 +362,12 @@ class cluster_operation final : public admin::operation {
 }  // namespace
 
 std::vector<std::unique_ptr<admin::operation>> make_cluster_operations(runtime::node& of, const app_agreement& apps,
-                                                                       const cluster_settings& settings) {
+                                                                       const cluster_settings& settings,
+                                                                       bool is_follower) {
   std::vector<std::unique_ptr<admin::operation>> all;
   all.push_back(std::make_unique<cluster_operation>(of, apps, settings));
-  for (const auto& what : changes) all.push_back(std::make_unique<change_operation>(of, apps, settings, what));
+  for (const auto& what : changes)
+    all.push_back(std::make_unique<change_operation>(of, apps, settings, what, is_follower));
   return all;
 }
 

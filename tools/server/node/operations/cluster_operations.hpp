@@ -26,6 +26,7 @@ namespace bv::tools {
 /// `not_waiting` (not_found), `node_alive`, `node_unhealthy`, `feature_level_too_low`, those of the commands in
 /// members.capnp; and `cancelled` and `no_progress` (nothing has moved for a minute), which undo nothing.
 std::vector<std::unique_ptr<admin::operation>> make_cluster_operations(runtime::node& of, const app_agreement& apps,
-                                                                       const cluster_settings& settings);
+                                                                       const cluster_settings& settings,
+                                                                       bool is_follower = false);
 
 }  // namespace bv::tools

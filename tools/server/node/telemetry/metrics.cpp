@@ -197,8 +197,8 @@ std::string render_metrics(const measured_parts& parts) {
   if (!parts.not_ready_because.empty())
     page.gauges("not_ready", "1 for the reason that the node is not ready.", "reason", {{parts.not_ready_because, 1}});
   metrics_page::labelled warnings;
-  std::vector codes{"apps_differ",       "connector_failing", "handler_unavailable", "log_damaged",
-                    "replicas_disagree", "replicas_differ",   "secret_unavailable"};
+  std::vector codes{"apps_differ", "connector_failing", "copies_differ",   "handler_unavailable",
+                    "log_damaged", "replicas_disagree", "replicas_differ", "secret_unavailable"};
   for (const auto& code : parts.outbound_warning_codes) codes.push_back(code.c_str());
   for (const char* const code : codes)
     warnings.emplace_back(code, std::ranges::count(parts.warnings, code) > 0 ? 1 : 0);

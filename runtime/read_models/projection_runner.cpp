@@ -145,7 +145,11 @@ result<void> projection_runner::apply(const logged_event& event, projection_rows
 
 bool projection_runner::skips(const logged_event& event) {
   const event_position position{event.shard, event.offset};
-  if (!resumptions_.read() || !resumptions_.skips(position)) return false;
+  if (!resumptions_.skips(position)) {
+    const auto read = resumptions_.read();
+    awaits_resumptions_ = !read && is_pending(read.error());
+    if (!resumptions_.skips(position)) return false;
+  }
   notes_({note_level::warning, "the read model " + rules_->name() + " skips the event at " + to_text(position) +
                                    ", as an operator requested"});
   return true;
@@ -282,6 +286,7 @@ void projection_runner::step() {
   flush_later(bounds_.projection_write_delay);
   if (!advanced) return stumble(advanced.error());
   if (advanced->failed) {
+    if (std::exchange(awaits_resumptions_, false)) return publish();  // the response wakes this actor
     stopped_at_ = advanced->failed->first;
     return fail(advanced->failed->second);
   }

@@ -123,6 +123,7 @@ class projection_runner final : public yielding_actor {
   std::optional<failed_event> stopped_at_;
   std::string stumbled_;  ///< why the last page could not be read
   bool retries_ = false;
+  bool awaits_resumptions_ = false;  ///< an operator's requests are being fetched from another node
   bool flush_scheduled_ = false, flush_failed_ = false;
   /// Oldest first: the end of the log when a tell_when_level came, and its callback.
   std::deque<waiting_round> waiting_;

@@ -16,6 +16,7 @@ std::vector<mutant> follower_mutants();
 // mutants_cluster.cpp
 std::vector<mutant> replica_mutants();
 std::vector<mutant> leader_mutants();
+std::vector<mutant> feed_mutants();
 std::vector<mutant> mistake_mutants();
 std::vector<mutant> region_mutants();
 

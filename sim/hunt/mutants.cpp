@@ -15,7 +15,7 @@ namespace bv::sim {
 std::vector<mutant> all_mutants(const domain_list& hosted) {
   std::vector<mutant> all;
   for (const auto part : {journal_mutants, entity_mutants, time_mutants, follower_mutants, replica_mutants,
-                          leader_mutants, mistake_mutants, region_mutants, saga_mutants})
+                          leader_mutants, feed_mutants, mistake_mutants, region_mutants, saga_mutants})
     std::ranges::move(part(), std::back_inserter(all));
   if (const auto* service = primary_service_of(hosted)) std::ranges::move(service->mutants(), std::back_inserter(all));
   std::ranges::move(found_mutants(), std::back_inserter(all));

@@ -92,6 +92,19 @@ std::vector<mutant> mistake_mutants() {
   };
 }
 
+std::vector<mutant> feed_mutants() {
+  return {
+      {"feed-progress-ahead-of-events", "A feed reports an index before it has sent all events up to there.",
+       "read_models_follow"},
+      {"filtered-events-are-absent", "A reader takes the events that a feed has filtered out for missing.",
+       "read_models_follow"},
+      {"pending-page-is-empty", "A causal read model continues while a shard's page is on its way.",
+       "read_models_follow"},
+      {"copy-dropped-too-early", "A node removes its copy as soon as the placement no longer names it.",
+       "promises_kept"},
+  };
+}
+
 std::vector<mutant> region_mutants() {
   return {
       {"cut-at-committed-ends", "A source sends each shard's committed end as the cut, instead of a closed time.",

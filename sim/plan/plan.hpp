@@ -70,6 +70,7 @@ struct topology {
   /// Little, and a short log comes to a follower in as many pieces as one of years does.
   std::uint32_t send_bytes_max = 8U << 20;
   region_layout regions = {};
+  bool partial = false;  ///< of a cluster: a shard's log is on its voters only
   [[nodiscard]] bool clustered() const { return replicas > 0; }
   [[nodiscard]] bool has_regions() const { return regions.west_nodes > 0; }
   /// region_layout::east or region_layout::west.

@@ -2,6 +2,7 @@
 // every state is looked at; nodes stop as they do in production; the checkers have the last word.
 #include <algorithm>
 #include <chrono>
+#include <map>
 #include <tuple>
 #include <utility>
 
@@ -85,7 +86,7 @@ void runner::look_at_all() {
 /// At rest all have heard of it: what was told, the disks and the processor's books say the same then.
 void runner::read_disks() {
   if (!mutated("disks-read-while-busy")) come_to_rest("when the disks are read");
-  bool has_cluster_log = false;
+  std::map<storage::shard_id, const sim_node*> read_from;
   for (const auto& node : world_.nodes()) {
     if (!node->up() || !world_.belongs(*node) || world_.replicas().is_diverged(node->id().value)) continue;
     auto records = node->read_disk();
@@ -93,10 +94,12 @@ void runner::read_disks() {
       broken("log_sound", node->name() + "'s journal can't be read: " + describe(records.error()));
       continue;
     }
-    // The logs of a cluster were compared, so one readable log stands for all. With regions it must be the primary's.
-    if (regions_ && what_.where.clustered() && node.get() != &world_.first_that_belongs()) continue;
-    if (what_.where.clustered() && std::exchange(has_cluster_log, true)) continue;
-    for (auto& one : *records) seen_.records.push_back(std::move(one));
+    // The logs of a cluster were compared, so one copy of a shard stands for all. With regions it must be the primary's.
+    if (regions_ && what_.where.clustered() && node->region()->is_follower() && node.get() != &world_.first_that_belongs())
+      continue;
+    for (auto& one : *records)
+      if (!what_.where.clustered() || read_from.try_emplace(one.shard, node.get()).first->second == node.get())
+        seen_.records.push_back(std::move(one));
   }
   board_.order(seen_.records);
   end_observations();

@@ -336,6 +336,7 @@ run_outcome runner::end() {
     if (settled) {
       audit_timers(std::max(healthy_since, faults_.outages_end()));
       audit_read_models();
+      audit_remote_reads();
       read_spans();
     }
     operator_.audit().check_alarms();

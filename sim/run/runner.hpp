@@ -92,6 +92,8 @@ class runner {
   void look_at(std::uint16_t number, const entity_key& entity, const std::shared_ptr<bool>& seen);
   void look_at_all();
   void read_disks();
+  /// Compares what nodes read of the shards that they do not hold with what a holder reads.
+  void audit_remote_reads();
   void end_observations();
   void rebuild_read_models();
   void stop_all();

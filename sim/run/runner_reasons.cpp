@@ -116,6 +116,9 @@ void add_node_unrest(sim_node& node, unrest_details& found) {
     return found[reason].push_back(name + ": " + describe(health.error()));
   }
 
+  if (const auto shard = node.misplaced_shard())
+    found[unrest::membership_change].push_back(name + " has not " + (node.holds(*shard) ? "released" : "copied or removed") +
+                                               " shard " + std::to_string(shard->value));
   const auto metrics = node.actors().metrics();
   for (const auto& model : metrics.projections) {
     if (model.events_behind == 0) continue;

@@ -80,7 +80,8 @@ result<storage::store> node_disk::open() {
                                                                     .destroyed =
                                                                         [this, mine = process_] {
                                                                           if (mine == process_) release();
-                                                                        }});
+                                                                        },
+                                                                    .dropped = dropped_});
   journal_ = paced.get();
   derived_ = opened.derived.get();
   opened.log = std::move(paced);

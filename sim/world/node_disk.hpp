@@ -56,6 +56,8 @@ class node_disk {
   void on_truncate(truncated_hook truncated) { truncated_ = std::move(truncated); }
   /// Sees each batch when it is queued for writing; before open().
   void on_append(written_hook appended) { appended_ = std::move(appended); }
+  /// Sees each shard whose log has been removed; before open().
+  void on_drop(std::function<void(storage::shard_id)> dropped) { dropped_ = std::move(dropped); }
   ~node_disk();
 
   /// The store of a process that starts. The last one must be gone.
@@ -109,6 +111,7 @@ class node_disk {
   noted_hook noted_;
   truncated_hook truncated_;
   written_hook appended_;
+  std::function<void(storage::shard_id)> dropped_;
   runtime::random_source lots_;
   runtime::random_source damage_;  ///< of files only: the tiers' other lots stay the same
   span write_time_;

@@ -65,6 +65,17 @@ void replica_book::truncated(std::uint64_t node, shard_id shard, log_index from,
               text_of({shard, now.value}) + " all batches up to " + std::to_string(found->second.last));
 }
 
+void replica_book::dropped(std::uint64_t node, shard_id shard) {
+  if (voters_.is_committed_voter(node, shard))
+    broken_(breach::promises_kept,
+            name_of(node) + " removes its copy of shard " + std::to_string(shard.value) + " while it is a voter");
+  voters_.truncated(node, shard, log_index{1});
+  for (auto at = held_.lower_bound({shard, {}}); at != held_.end() && at->first.first == shard; ++at)
+    at->second.erase(node);
+  told_.erase({shard, node});
+  known_committed_.erase({shard, node});
+}
+
 /// Retention may have changed `told`, here or where it came from.
 bool replica_book::is_same(const batch& original, const batch& told) {
   if (original.hash == told.hash) return true;

@@ -36,6 +36,8 @@ class replica_book {
   void written(std::uint64_t node, storage::shard_id shard, storage::log_index index, bytes_view data);
   /// A node, which is in `now`, drops all batches from there on.
   void truncated(std::uint64_t node, storage::shard_id shard, storage::log_index from, storage::term_number now);
+  /// A node has removed its whole log of the shard.
+  void dropped(std::uint64_t node, storage::shard_id shard);
   /// A node holds `data` to be committed at that place. True if nobody told it before.
   bool add(std::uint64_t node, storage::shard_id shard, storage::log_index index, bytes_view data);
   [[nodiscard]] storage::log_index last_committed(storage::shard_id shard) const { return ends_.at(shard); }

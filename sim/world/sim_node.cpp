@@ -62,6 +62,10 @@ sim_node::sim_node(std::uint16_t number, environment around)
   disk_.on_append([this](storage::shard_id shard, storage::log_index index, bytes_view data) {
     if (around_.replicas) around_.replicas->appended(id().value, shard, index, data);
   });
+  disk_.on_drop([this](storage::shard_id shard) {
+    seen_.erase(shard.value);
+    if (around_.replicas) around_.replicas->dropped(id().value, shard);
+  });
   disk_.on_truncate([this](storage::shard_id shard, storage::log_index from) {
     probe("log_truncated", shard);
     see_duplicate_admitted();
@@ -228,6 +232,7 @@ std::optional<runtime::cluster_options> sim_node::place_in_cluster() const {
                                  .founded = seat_->founded,
                                  .members = seat_->members,
                                  .lost_after = where.lost_after};
+  place.founds_partial = where.partial;
   place.group.message_bytes_max = where.message_bytes_max;
   place.group.uncommitted_max = where.uncommitted_max;
   place.group.send_bytes_max = where.send_bytes_max;

@@ -42,6 +42,7 @@ class sim_node {
     network* net = nullptr;            ///< these three only in a cluster
     switchboard* board = nullptr;
     replica_book* replicas = nullptr;
+    const std::vector<std::unique_ptr<sim_node>>* nodes = nullptr;  ///< all of the world, for the parts of a backup
     std::string suffix = {};  ///< of the name and address of a second copy
   };
   sim_node(std::uint16_t number, environment around);
@@ -163,7 +164,11 @@ class sim_node {
   [[nodiscard]] node_clock& clock() { return clock_; }
   /// In a cluster: how far each shard's log has taken effect here, if it is all that is committed.
   [[nodiscard]] std::optional<std::vector<storage::log_index>> level() const;
-  /// Every committed record of the disk, in the order of each shard's log.
+  /// Whether its running process has the shard's log, and does not follow a feed.
+  [[nodiscard]] bool holds(storage::shard_id shard) const;
+  /// A shard that it should hold and does not, or whose log it should have removed.
+  [[nodiscard]] std::optional<storage::shard_id> misplaced_shard() const;
+  /// Every committed record of the shards that it holds, in the order of each shard's log.
   result<std::vector<observed_record>> read_disk();
   /// The spans of all its processes so far.
   const observed_traces& traces();
@@ -178,6 +183,8 @@ class sim_node {
   /// Tells the replica book what the disk of a starting member holds, if the plan can roll a member back.
   result<void> see_remembered();
   void see_duplicate_admitted();
+  /// The node that supplies each shard of a backup: this one, or the holder that has committed most.
+  [[nodiscard]] result<backup_image::sources> backup_sources();
   result<void> wait_to_be_let_in();
   [[nodiscard]] runtime::node_id id_of(std::uint16_t number) const;
   /// `history`: the node that has a restored log, if any.

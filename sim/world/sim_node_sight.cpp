@@ -8,6 +8,7 @@
 #include "base/schema/contract.hpp"
 #include "runtime/entities/upcast.hpp"
 #include "runtime/log/log_cut.hpp"
+#include "runtime/partial/shard_calls.hpp"
 #include "runtime/read_models/projection_runner.hpp"
 #include "runtime/replicas/facts_watch.hpp"
 #include "sim/observe/breach.hpp"
@@ -135,8 +136,9 @@ void sim_node::see_whether_it_leads() {
   if (!process_->has_led) return;
   // The store is exact. The node's status is not: a follower updates its `taken_in` only once per tick.
   std::vector<storage::log_index> applied;
-  for (std::uint16_t i = 0; i < around_.what.where.shards; ++i)
-    applied.push_back(process_->store.derived->through(storage::shard_id{i}));
+  const auto statuses = process_->actors->cluster().shards;
+  for (storage::shard_id shard{0}; shard.value < around_.what.where.shards; ++shard.value)
+    applied.push_back(holds(shard) ? process_->store.derived->through(shard) : statuses[shard.value].taken_in);
   for (storage::shard_id shard{0}; region_ && shard.value < around_.what.where.shards; ++shard.value)
     applied[shard.value] = past_control_batches(*process_->store.log, shard, applied[shard.value]);
   around_.replicas->serves(id().value, applied);
@@ -237,6 +239,18 @@ std::optional<std::vector<storage::log_index>> sim_node::level() const {
   return all;
 }
 
+bool sim_node::holds(storage::shard_id shard) const { return process_ && process_->actors->events().holds(shard); }
+
+std::optional<storage::shard_id> sim_node::misplaced_shard() const {
+  const auto known = members();
+  if (!known || (region_ != nullptr && region_->is_follower())) return std::nullopt;
+  for (storage::shard_id shard{0}; shard.value < known->state.shards.size(); ++shard.value) {
+    const bool is_wanted = runtime::may_hold(known->state, shard, id().value);
+    if (holds(shard) != is_wanted || (!is_wanted && process_->store.log->bounds(shard).last.value > 0)) return shard;
+  }
+  return std::nullopt;
+}
+
 result<void> sim_node::see_unseen() {
   for (std::uint16_t i = 0; i < around_.what.where.shards; ++i) {
     const storage::shard_id shard{i};
@@ -267,6 +281,7 @@ result<std::vector<observed_record>> sim_node::read_disk() {
   std::vector<observed_record> all;
   for (std::uint16_t i = 0; i < around_.what.where.shards; ++i) {
     const storage::shard_id shard{i};
+    if (!holds(shard)) continue;
     auto& log = *process_->store.log;
     const auto last = around_.what.where.clustered() ? seen_[i] : log.bounds(shard).last;
     std::uint64_t digest = 0;
@@ -292,13 +307,29 @@ result<std::vector<observed_record>> sim_node::read_disk() {
   return all;
 }
 
+result<backup_image::sources> sim_node::backup_sources() {
+  backup_image::sources sources;
+  for (storage::shard_id shard{0}; shard.value < around_.what.where.shards; ++shard.value) {
+    auto* holder = holds(shard) ? this : nullptr;
+    for (const auto& other : *around_.nodes) {
+      if (holder == this || !other->holds(shard) || other->around_.replicas == nullptr) continue;
+      if (other->region_ != nullptr && other->region_->is_follower()) continue;
+      if (holder == nullptr || other->known_committed(shard) > holder->known_committed(shard)) holder = other.get();
+    }
+    if (holder == nullptr) return failure(runtime::shard_unavailable(shard));
+    sources.push_back({holder->process_->store.log.get(), &holder->disk_.cursor_keys(),
+                       holder == this ? storage::log_index{~std::uint64_t{0}} : holder->known_committed(shard)});
+  }
+  return sources;
+}
+
 void sim_node::back_up(std::function<void(result<backup_image>)> done) {
   ++requests_;
   probe("backup_running");
-  const auto confirmed = backup_image::read_cursors(*process_->store.log, disk_.cursor_keys());
+  const auto confirmed = backup_sources().and_then(backup_image::read_cursors);
   if (!confirmed) return done(failure(confirmed.error()));
   const auto copy_logs = [this, confirmed](const runtime::log_cut& cut) {
-    return backup_image::take(*process_->store.log, cut, disk_.cursor_keys(), *confirmed);
+    return backup_sources().and_then([&](const auto& sources) { return backup_image::take(sources, cut, *confirmed); });
   };
   process_->actors->close_time(
       [this, alive = std::weak_ptr(process_->alive), copy_logs, done = std::move(done)](result<runtime::log_cut> cut) {

@@ -48,7 +48,8 @@ world::world(const plan& what, trace& log, const std::string& folder, hooks with
                                  .folder = folder.empty() ? folder : folder + "/n" + std::to_string(i + 1),
                                  .net = &net_,
                                  .board = &board_,
-                                 .replicas = what.where.clustered() ? &replicas_ : nullptr}));
+                                 .replicas = what.where.clustered() ? &replicas_ : nullptr,
+                                 .nodes = &nodes_}));
   for (const auto& node : nodes_) scheduled_.push_back(node.get());
 }
 
@@ -110,7 +111,7 @@ bool world::at_rest() const {
   for (const auto& one : nodes_) {
     if (!belongs(*one) || (one->region() && one->region()->is_follower())) continue;
     const auto level = one->level();
-    if (!level || (first && level != first)) return false;
+    if (!level || (first && level != first) || one->misplaced_shard()) return false;
     first = level;
   }
   return std::ranges::all_of(nodes_, [](const auto& one) { return !one->region() || one->region()->at_rest(); }) &&

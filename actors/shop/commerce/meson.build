@@ -53,7 +53,7 @@ scenarios = files('scenarios/cancel_while_paying.toml', 'scenarios/cart_expiry.t
   'scenarios/cluster_storm.toml', 'scenarios/crash_at_every_write.toml', 'scenarios/crowded_cart.toml', 'scenarios/disk_full.toml',
   'scenarios/duplicate_submissions.toml', 'scenarios/flash_sale.toml', 'scenarios/fresh_products.toml', 'scenarios/happy_path.toml',
   'scenarios/impatient_crowd.toml', 'scenarios/late_sale.toml', 'scenarios/leader_crashes.toml', 'scenarios/members_change.toml',
-  'scenarios/memory_budget.toml',
+  'scenarios/memory_budget.toml', 'scenarios/partial_growth.toml', 'scenarios/partial_storm.toml',
   'scenarios/mistake_config.toml', 'scenarios/mistake_old_directory.toml', 'scenarios/mistake_lost_quorum.toml',
   'scenarios/mistake_files.toml', 'scenarios/mistake_clock.toml', 'scenarios/mistake_clock_alone.toml',
   'scenarios/mistake_second_copy.toml', 'scenarios/mistake_storm.toml', 'scenarios/replicas_change.toml',

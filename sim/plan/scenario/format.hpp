@@ -44,6 +44,7 @@ void describe_world(Fields& f, plan& p) {
   f.number("nodes", p.where.nodes, 1, 64);
   f.number("founders", p.where.founders, 0, 64);
   f.number("replicas", p.where.replicas, 0, 7);
+  f.flag("partial", p.where.partial);
   f.time("lost_after", p.where.lost_after);
   f.number("message_bytes_max", p.where.message_bytes_max, 1, count_max);
   f.number("uncommitted_max", p.where.uncommitted_max, 1, count_max);

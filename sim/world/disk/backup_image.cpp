@@ -10,23 +10,27 @@
 
 namespace bv::sim {
 
-result<std::vector<storage::stored_cursor>> backup_image::read_cursors(storage::journal& journal,
-                                                                       const std::set<cursor_key>& keys) {
+result<std::vector<storage::stored_cursor>> backup_image::read_cursors(const sources& disks) {
+  std::set<cursor_key> keys;
+  for (std::size_t i = 0; i < disks.size(); ++i)
+    for (const auto& key : *disks[i].keys)
+      if (key.second.value == i) keys.insert(key);
   std::vector<storage::stored_cursor> cursors;
   for (const auto& [name, shard] : keys) {
-    BV_ASSIGN(const auto offset, journal.read_cursor(name, shard));
+    BV_ASSIGN(const auto offset, disks[shard.value].journal->read_cursor(name, shard));
     if (offset.value != 0) cursors.push_back({name, shard, offset});
   }
   return cursors;
 }
 
-result<backup_image> backup_image::take(storage::journal& journal, const runtime::log_cut& cut,
-                                        const std::set<cursor_key>& keys,
+result<backup_image> backup_image::take(const sources& disks, const runtime::log_cut& cut,
                                         const std::vector<storage::stored_cursor>& confirmed) {
   constexpr std::size_t page_size_bytes = std::size_t{1} << 20;
   backup_image image;
   std::vector<storage::restored_shard> ends;
   for (storage::shard_id shard; shard.value < static_cast<std::uint16_t>(cut.last.size()); ++shard.value) {
+    auto& journal = *disks[shard.value].journal;
+    if (disks[shard.value].committed < cut.last[shard.value]) return storage::missing_batch(shard, cut.last[shard.value]);
     auto& log = image.logs.emplace_back();
     auto& end = ends.emplace_back();
     while (end.last < cut.last[shard.value]) {
@@ -39,7 +43,7 @@ result<backup_image> backup_image::take(storage::journal& journal, const runtime
     }
     image.highest_term = std::max(image.highest_term, storage::stored_term(journal, shard));
   }
-  BV_ASSIGN(auto cursors, read_cursors(journal, keys));
+  BV_ASSIGN(auto cursors, read_cursors(disks));
   image.cursors = storage::restored_cursors(std::move(cursors), ends, cut.time + duration{1}, confirmed);
   return image;
 }

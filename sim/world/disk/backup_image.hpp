@@ -20,11 +20,17 @@ struct backup_image {
   std::vector<storage::stored_cursor> cursors;        ///< as a restore writes them
   storage::term_number highest_term;
 
-  static result<std::vector<storage::stored_cursor>> read_cursors(storage::journal& journal,
-                                                                  const std::set<cursor_key>& keys);
+  /// The disk that supplies a shard.
+  struct source {
+    storage::journal* journal = nullptr;
+    const std::set<cursor_key>* keys = nullptr;
+    storage::log_index committed;  ///< later batches of the journal may yet be replaced
+  };
+  using sources = std::vector<source>;  ///< by shard
+
+  static result<std::vector<storage::stored_cursor>> read_cursors(const sources& disks);
   /// `confirmed`: the cursors from before the cut was requested.
-  static result<backup_image> take(storage::journal& journal, const runtime::log_cut& cut,
-                                   const std::set<cursor_key>& keys,
+  static result<backup_image> take(const sources& disks, const runtime::log_cut& cut,
                                    const std::vector<storage::stored_cursor>& confirmed);
   /// Fills an empty journal and closes it.
   result<void> restore_into(storage::journal& journal, timestamp now) const;

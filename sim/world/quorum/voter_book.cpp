@@ -35,6 +35,11 @@ void voter_book::restored(const std::vector<storage::log_index>& cut) {
   committed_.clear();
 }
 
+bool voter_book::is_committed_voter(std::uint64_t node, storage::shard_id shard) const {
+  const auto& agreed = committed_in(shard);
+  return !agreed.empty() && agreed.rbegin()->second.voters.contains(node);
+}
+
 /// Batches are committed in order, so the old configuration is known however the node got its log.
 voter_book::tally voter_book::count_copies(std::uint64_t node, storage::shard_id shard, storage::log_index index,
                                            const node_set& holders) const {

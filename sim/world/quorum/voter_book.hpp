@@ -39,6 +39,8 @@ class voter_book {
   /// A new cluster continues the logs after `cut`, by shard. The configurations up to there do not apply to it.
   void restored(const std::vector<storage::log_index>& cut);
 
+  /// Whether the node votes in the newest committed configuration.
+  [[nodiscard]] bool is_committed_voter(std::uint64_t node, storage::shard_id shard) const;
   /// Counts the `holders` of the batch at `index`, which `node` commits.
   [[nodiscard]] tally count_copies(std::uint64_t node, storage::shard_id shard, storage::log_index index,
                                    const node_set& holders) const;

@@ -100,7 +100,7 @@ class rejections_test(AccessCase):
                 self.assertEqual(code, "scope_missing", (way, wish))
                 walked.add(way)
         self.assertEqual(walked, {name for ways in WAYS.values() for name in ways})
-        for path in ("/api/cluster", "/api/bv/usage"):
+        for path in ("/api/cluster", "/api/bv/placement", "/api/bv/usage"):
             self.assertEqual(self.node.request("GET", path, headers={"Authorization": "Bearer " + token("boss")}).status, 403)
         self.assertEqual(self.events(), before)
 

@@ -10,7 +10,7 @@ unit_tests += {'runtime': {'program': 'runtime', 'suite': 'runtime', 'timeout': 
     'log/followers_test.cpp', 'log/log_cursor_test.cpp', 'log/log_thread_test.cpp', 'log/recent_batches_test.cpp',
     'log/retention_test.cpp', 'cluster/features_test.cpp', 'cluster/bootstrap_test.cpp', 'cluster/members_test.cpp',
     'cluster/placement_test.cpp', 'cluster/membership_test.cpp', 'cluster/replica_reconciler_test.cpp', 'cluster/standstill_test.cpp',
-    'time/clock_supervisor_test.cpp',
+    'time/clock_supervisor_test.cpp', 'cluster/placement_zones_test.cpp',
     'cluster/ephemeral_channel_test.cpp', 'shards/committed_reads_test.cpp', 'shards/companion_host_test.cpp',
     'shards/shard_remote_test.cpp', 'shards/shard_repeats_test.cpp', 'shards/shard_test.cpp', 'shards/shard_memory_test.cpp',
     'shards/shard_time_test.cpp', 'shards/shard_values_test.cpp', 'shards/shard_waits_test.cpp', 'shards/wake_schedule_test.cpp',

@@ -8,6 +8,6 @@ unit_tests += {'storage': {'program': 'storage', 'suite': 'storage', 'timeout': 
     'backup/restore_point_test.cpp', 'archive/chain_test.cpp', 'cursors/history_thinner_test.cpp',
     'backup/dropped_records_test.cpp', 'backup/verify_test.cpp', 'rocks/background_watch_test.cpp', 'rocks/crash_test.cpp', 'rocks/log_db_test.cpp',
     'rocks/rocks_journal_inline_test.cpp', 'rocks/rocks_journal_test.cpp', 'rocks/rocks_store_test.cpp',
-    'compaction/block_test.cpp', 'compaction/ranges_test.cpp', 'rocks/compactor_test.cpp',
+    'compaction/block_test.cpp', 'compaction/ranges_test.cpp', 'rocks/compactor_test.cpp', 'rocks/drop_shard_test.cpp',
     'directory/opening_rules_test.cpp', 'usage/log_sample_test.cpp', 'rocks/files/inventory_test.cpp',
     'rocks/memtable/memtable_test.cpp', 'rocks/files/crc32c_test.cpp', 'rocks/files/rewrite_test.cpp', 'rocks/files/wal_test.cpp')}}

@@ -8,8 +8,17 @@ const places = await Promise.all([1, 2, 3].map(() => serve(undefined)));
 const seeds = places.map((one) => `127.0.0.1:${(one.address() as { port: number }).port}`);
 await Promise.all(places.map((one) => new Promise((closed) => one.close(closed))));
 const [a, , c] = await Promise.all(["a", "b", "c"].map((name, at) => startShop("dev", {
-  BV_NODE_ID: name, BV_NODE_SAMPLE_DATA: "false", BV_CLUSTER_LISTEN: seeds[at], BV_CLUSTER_SEEDS: seeds.join(), BV_CLUSTER_REPLICAS: "3", BV_CLUSTER_SHARDS: "6", BV_CLUSTER_INSECURE: "true",
+  BV_NODE_ID: name, BV_NODE_SAMPLE_DATA: "false", BV_CLUSTER_LISTEN: seeds[at], BV_CLUSTER_SEEDS: seeds.join(), BV_CLUSTER_REPLICAS: "3", BV_CLUSTER_SHARDS: "6", BV_CLUSTER_COPIES: "replicas", BV_NODE_ZONE: at === 0 ? "west" : "east", BV_CLUSTER_INSECURE: "true",
 })));
+
+test("the placement page shows zones, held shards and the zone that must not fail", async () => {
+  const page = await visit(a!, "/console/placement");
+  await page.getByRole("alert").getByText("The loss of zone east would stop 6 of 6 shards.").waitFor();
+  await page.getByRole("row", { name: /^a west .* all$/ }).waitFor();
+  await page.getByRole("row", { name: /^5 [abc] a, b, c \d/ }).waitFor();
+  await judge(page, "console-placement");
+  await page.context().close();
+});
 
 test("three nodes bear the loss of one, and then the page says that they bear no other", async () => {
   const page = await visit(a!, "/console/cluster");

@@ -14,6 +14,9 @@ partition: 0
 cluster:
   # Cannot change after the first start.
   shards: 16
+  # Choose replicas for a new release, so that further nodes add capacity. Empty keeps every shard on every node, and
+  # works with images up to 0.3.0. See docs/operating/placement.md.
+  copies: ""
   # Name of the secret that contains ca.crt, and POD.crt and POD.key for each pod.
   secret: bitvelocity-cluster
   # The Kubernetes cluster's DNS domain, used in node addresses.

@@ -10,6 +10,7 @@ import { SearchButton, SearchDialog } from "./search_button";
 const places: Place[] = [
   { name: "Overview", href: "/console", icon: "M3 12h4l3-7 4 14 3-7h4" },
   { name: "Cluster", href: "/console/cluster", icon: "M4 4.5h16v6H4zM4 13.5h16v6H4zM7.5 7.5h.5M7.5 16.5h.5" },
+  { name: "Placement", href: "/console/placement", icon: "M4 4h6.5v6.5H4zM13.5 4H20v6.5h-6.5zM4 13.5h6.5V20H4zM13.5 13.5H20V20h-6.5z" },
   { name: "Regions", href: "/console/regions", icon: "M3 12a9 9 0 1 0 18 0 9 9 0 0 0-18 0h18M12 3c-5 5-5 13 0 18M12 3c5 5 5 13 0 18" },
   { name: "Error budgets", href: "/console/budgets", icon: "M4 17a8 8 0 1 1 16 0M12 17l4-6" },
   { name: "Entities", href: "/console/entities", alsoAt: "/console/traces", icon: "M12 3l8 4.5v9L12 21l-8-4.5v-9zM4 7.5l8 4.5 8-4.5M12 12v9" },
@@ -29,6 +30,7 @@ const entities = late(() => import("./entities/routes").then(({ entityRoutes }) 
 const views = {
   "": late(() => import("./health/now_page").then((it) => it.NowPage)),
   "/cluster": late(() => import("./health/cluster_page").then((it) => it.ClusterPage)),
+  "/placement": late(() => import("./health/placement_page").then((it) => it.PlacementPage)),
   "/regions": late(() => import("./health/regions_page").then((it) => it.RegionsPage)),
   "/budgets": late(() => import("./budgets/budgets_page").then((it) => it.BudgetsPage)),
   "/entities/:type?/:id?": entities,

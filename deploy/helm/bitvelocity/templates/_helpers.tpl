@@ -45,6 +45,9 @@ seeds = [
 ]
 shards = {{ .Values.cluster.shards }}
 replicas = 3
+{{- with .Values.cluster.copies }}
+copies = {{ quote . }}
+{{- end }}
 authority = "/run/secrets/cluster/ca.crt"
 
 [auth]

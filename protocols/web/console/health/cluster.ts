@@ -26,6 +26,8 @@ export interface Shard {
 
 export interface Cluster {
   alone: boolean;
+  /** A shard is stored on its voters only. */
+  partial?: boolean;
   nodes: Member[];
   shards: Shard[];
 }
@@ -37,6 +39,7 @@ export interface Overview {
 }
 
 interface Membership {
+  partial?: boolean;
   nodes: { id: number | bigint; name: string }[];
   shards: { voters: (number | bigint)[]; settled: boolean }[];
 }
@@ -57,7 +60,7 @@ export async function readCluster(signal: AbortSignal): Promise<Outcome<Cluster>
     const place = members.value.shards[one.shard];
     return { ...one, voters: place?.voters.map((id) => names.get(id) ?? String(id)) ?? [], moving: !place?.settled };
   });
-  return { ok: true, value: { alone, nodes, shards: placed } };
+  return { ok: true, value: { alone, partial: members.value.partial ?? false, nodes, shards: placed } };
 }
 
 /** How many more of its voters it can lose; below 0 it has no majority. */

@@ -8,11 +8,11 @@ import { usePolled } from "../../shared/pace";
 import { type Cluster, ifItDied, type Member, overviewRequest, readCluster, type Shard, spareVoters } from "./cluster";
 import "./health.css";
 
-const roles = { leads: "●", votes: "○", follows: "·", mending: "!" };
+const roles = { leads: "●", votes: "○", follows: "·", "no copy": "–", mending: "!" };
 
-function roleOf(node: Member, shard: Shard): keyof typeof roles {
+function roleOf(node: Member, shard: Shard, partial = false): keyof typeof roles {
   if (node.self && shard.mending) return "mending";
-  return shard.leader === node.id ? "leads" : shard.voters.includes(node.id) ? "votes" : "follows";
+  return shard.leader === node.id ? "leads" : shard.voters.includes(node.id) ? "votes" : partial ? "no copy" : "follows";
 }
 
 const Role = ({ role }: { role: keyof typeof roles }) => <span class={`role ${role}`} aria-hidden="true">{roles[role]}</span>;
@@ -45,12 +45,12 @@ function Node({ cluster, node }: { cluster: Cluster; node: Member }): JSX.Elemen
   );
 }
 
-function Grid({ cluster: { nodes, shards } }: { cluster: Cluster }): JSX.Element {
+function Grid({ cluster: { nodes, shards, partial } }: { cluster: Cluster }): JSX.Element {
   return (
     <section class="stack shards">
       <div class="row apart">
         <h2>Shards</h2>
-        <p class="row small muted" aria-hidden="true">{(Object.keys(roles) as (keyof typeof roles)[]).map((role) => <span key={role}><Role role={role} /> {role}</span>)}</p>
+        <p class="row small muted" aria-hidden="true">{(Object.keys(roles) as (keyof typeof roles)[]).filter((role) => role !== (partial ? "follows" : "no copy")).map((role) => <span key={role}><Role role={role} /> {role}</span>)}</p>
       </div>
       <Table label="Nodes by shards">
         <thead><tr><th>Node</th>{shards.map((one) => <th key={one.shard}>{one.shard}</th>)}</tr></thead>
@@ -58,7 +58,7 @@ function Grid({ cluster: { nodes, shards } }: { cluster: Cluster }): JSX.Element
           {nodes.map((node, at) => (
             <tr key={at} class={node.reached ? undefined : "away"}>
               <th scope="row" class="unbroken">{node.id}</th>
-              {shards.map((one) => <td key={one.shard}><Role role={roleOf(node, one)} /><span class="unseen">{roleOf(node, one)}</span></td>)}
+              {shards.map((one) => <td key={one.shard}><Role role={roleOf(node, one, partial)} /><span class="unseen">{roleOf(node, one, partial)}</span></td>)}
             </tr>
           ))}
           <tr class="muted"><th scope="row">Events</th>{shards.map((one) => <td key={one.shard}>{count(one.lastOffset)}</td>)}</tr>

@@ -1,4 +1,5 @@
-// covers: tools/server/node/cluster/cluster_progress.cpp
+// covers: tools/server/node/cluster/cluster_progress.cpp tools/server/node/cluster/placement_facts.cpp
+// covers: tools/server/node/cluster/placement_report.cpp
 #include "tools/server/node/cluster/cluster_report.hpp"
 
 #include <doctest/doctest.h>
@@ -7,6 +8,7 @@
 #include <string>
 
 #include "tools/server/node/cluster/cluster_progress.hpp"
+#include "tools/server/node/cluster/placement_report.hpp"
 
 namespace node_tests {
 
@@ -104,6 +106,33 @@ TEST_CASE("cluster progress: a follower that gets on counts, one that falls furt
   ++changed.version;
   seen.members = std::make_shared<const runtime::membership::view>(std::move(changed));
   CHECK_FALSE(moves.stuck(seen, now));
+}
+
+TEST_CASE("cluster report: a shard is hot by its leader's rate, and a node without facts holds nothing known") {
+  placement_survey seen{three_nodes()};
+  seen.nodes[1] = decode_placement(encode_placement({.held = {{0, {100, 50}}, {1, {200, 20}}}})).value();
+  seen.nodes[2] = {.held = {{0, {100, 1}}}};
+  const boost::json::value report = cluster_report(seen);
+  CHECK(report.at_pointer("/shards/0/hot") == true);
+  CHECK(report.at_pointer("/shards/1/hot") == false);
+  CHECK(report.at_pointer("/shards/0/holders") == boost::json::array{"a", "b"});
+  CHECK(report.at_pointer("/nodes/0/log_bytes") == 300);
+  CHECK_FALSE(report.at_pointer("/nodes/2").as_object().contains("held"));
+  CHECK_FALSE(are_copies_in_place(seen));
+}
+
+TEST_CASE("cluster report: a change is refused if a node has no room for its new shards") {
+  placement_survey seen{three_nodes()};
+  auto view = *seen.cluster.members;
+  const auto planned = view.state;
+  view.state.partial = true;
+  view.state.shards[0].voters = {1};
+  seen.cluster.members = std::make_shared<const runtime::membership::view>(view);
+  seen.nodes[1] = {.held = {{0, {1000, 0}}}};
+  seen.nodes[2] = {.disk_bytes = 10'000, .free_bytes = 2000};
+  CHECK(check_room(seen, planned));
+  seen.nodes[2].free_bytes = 1999;
+  CHECK(check_room(seen, planned).error().code == "no_room");
 }
 
 }  // namespace node_tests

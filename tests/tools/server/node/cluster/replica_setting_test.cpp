@@ -25,6 +25,15 @@ TEST_CASE("replica setting: a difference is reported with both remedies, once th
   CHECK(replica_warnings(settings, view).empty());
 }
 
+TEST_CASE("replica setting: other copies than the cluster's are reported") {
+  const cluster_settings settings{.seeds = {"a:1", "b:1", "c:1"}, .replicas = 3, .partial = true};
+  auto view = view_with(3, 5);
+  CHECK(copies_differ(settings, view));
+  CHECK(replica_warnings(settings, view).at(0).ends_with("`bv admin copies replicas`"));
+  view.state.partial = true;
+  CHECK(replica_warnings(settings, view).empty());
+}
+
 TEST_CASE("replica setting: one replica is reported only with several nodes") {
   const cluster_settings settings{.seeds = {"a:1"}, .replicas = 1};
   CHECK(replica_warnings(settings, view_with(1, 1)).empty());

@@ -39,6 +39,7 @@ TEST_CASE("ignored settings: each rule reports a key with its place and reason")
       {"[runtime] remember_for_hours", "runtime = {remember_for_hours = 48, remember_for_s = 5}"},
       {"[ingestion] profiles", "ingestion.profiles = ['tasmota']"},
       {"[cluster] listen", "cluster.listen = 'a:1'"},
+      {"[node] zone", "node.zone = 'west'"},
       {"[region] writes", "region.writes = 'reject'"},
       {"[rates] roles", "rates.roles = ['staff 1']"},
       {"[door] exempt_roles", "door.exempt_roles = ['staff']"},

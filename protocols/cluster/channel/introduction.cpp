@@ -53,21 +53,20 @@ result<introduction> decode_hello(bytes_view data) {
   if (read) read = encoded::validate(said);
   if (!read)
     return failure(error_kind::invalid, "hello_malformed", "cannot parse the peer's hello: " + read.error().message);
-  return introduction{
-      {runtime::node_id(said.node),
-       said.cluster,
-       std::move(said.name),
-       std::move(said.address),
-       said.feature_level,
-       said.members_version,
-       said.has_log,
-       {said.part_number, said.part_count, said.part_fingerprint, storage::term_number{said.part_term}},
-       std::move(said.zone)},
-      said.instance,
-      said.meaning,
-      std::move(said.meanings),
-      std::move(said.caf_node),
-      {std::move(said.apps), std::move(said.reserved_names), std::move(said.setting_digests)}};
+  return introduction{{runtime::node_id(said.node),
+                       said.cluster,
+                       std::move(said.name),
+                       std::move(said.address),
+                       said.feature_level,
+                       said.members_version,
+                       said.has_log,
+                       {said.part_number, said.part_count, said.part_fingerprint, storage::term_number{said.part_term}},
+                       std::move(said.zone)},
+                      said.instance,
+                      said.meaning,
+                      std::move(said.meanings),
+                      std::move(said.caf_node),
+                      {std::move(said.apps), std::move(said.reserved_names), std::move(said.setting_digests)}};
 }
 
 bytes encode_refusal(const error& why) {

@@ -129,7 +129,7 @@ export function PlacementPage(): JSX.Element {
   const answer = usePolled((signal) => call<Placement>(placementRequest, { signal }));
   return (
     <Page title="Placement" about="Which nodes store each shard, how large it is, and how busy.">
-      {answer.problem?.code === "not_in_a_cluster"
+      {answer.problem?.status === 404
         ? <p class="notice info">This is a single node, so it stores all shards.</p>
         : <Loaded from={answer}>{(placement) => <Report placement={placement} />}</Loaded>}
     </Page>

@@ -1,4 +1,5 @@
 """Where a cluster stores its shards: `bv admin copies`, moves, and zones."""
+# covers: tools/server/node/cluster/placement_meter.cpp
 import base64
 import json
 import os

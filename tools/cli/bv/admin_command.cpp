@@ -4,7 +4,6 @@
 #include <memory>
 
 #include "tools/cli/admin/backup_command.hpp"
-#include "tools/cli/admin/ca_command.hpp"
 #include "tools/cli/admin/clock_command.hpp"
 #include "tools/cli/admin/cluster_command.hpp"
 #include "tools/cli/admin/decrypt_command.hpp"
@@ -13,6 +12,7 @@
 #include "tools/cli/admin/reload_command.hpp"
 #include "tools/cli/admin/remote_backups.hpp"
 #include "tools/cli/admin/usage_command.hpp"
+#include "tools/cli/bv/admin/ca_arguments.hpp"
 #include "tools/cli/maintenance/accept_loss_command.hpp"
 #include "tools/cli/maintenance/doctor_command.hpp"
 #include "tools/cli/maintenance/log_check_command.hpp"
@@ -21,46 +21,6 @@
 
 namespace bv::tools {
 namespace {
-
-void add_ca(CLI::App& admin, invocation& call) {
-  auto* ca = admin.add_subcommand("ca", "Manage the certificates of cluster nodes");
-  ca->require_subcommand(1);
-  const auto asked = std::make_shared<ca_options>();
-  const auto add = [&](const char* name, const char* about, int (*command)(const ca_options&)) {
-    auto* made = ca->add_subcommand(name, about);
-    made->add_flag("--json", asked->json, "Print one JSON object per certificate");
-    made->callback([asked, command, &call] { call.run = [asked, command] { return command(*asked); }; });
-    return made;
-  };
-
-  auto* init = add("init", "Create the certificate authority (CA) that the nodes trust", run_ca_init_command);
-  init->add_option("--folder", asked->authority.folder, "Directory for ca.crt and ca.key; nodes need only ca.crt")
-      ->required();
-  init->add_option("--name", asked->authority.name, "The CA's common name")->capture_default_str();
-  init->add_option("--days", asked->authority.days, "Validity in days")->capture_default_str();
-
-  auto* issue = add("issue", "Issue a certificate and its key", run_ca_issue_command);
-  issue->add_option("--ca", asked->certificate.authority, "Directory of the CA")->required();
-  issue->add_option("--node", asked->certificate.node, "The node's [node] id; the files are NAME.crt and NAME.key")
-      ->required();
-  issue->add_option("--host", asked->certificate.hosts, "An additional host name or IP address; repeatable");
-  issue->add_option("--out", asked->certificate.out, "Output directory")->required();
-  issue->add_option("--days", asked->certificate.days, "Validity in days, limited by that of the CA")
-      ->capture_default_str();
-  issue->add_option("--role", asked->certificate.role, "node or client; a client certificate cannot join the cluster")
-      ->capture_default_str();
-  issue->add_option("--region", asked->certificate.region,
-                    "Issue the node's [region] certificate for this region; the files are NAME.REGION.crt and .key");
-
-  auto* renew = add("renew", "Reissue a certificate in place; a running node reloads it", run_ca_renew_command);
-  renew->add_option("--ca", asked->renewal.authority, "Directory of the CA")->required();
-  renew->add_option("--certificate", asked->renewal.certificate, "The certificate file")->required();
-  renew->add_option("--days", asked->renewal.days, "Validity in days from now")->capture_default_str();
-  renew->add_flag("--new-key", asked->renewal.new_key, "Replace the key too, in NAME.key beside it");
-
-  auto* show = add("show", "Print the details of certificates", run_ca_show_command);
-  show->add_option("file", asked->files, "PEM files")->required();
-}
 
 /// What `bv admin` itself takes, before or after the name of what is to be done.
 std::shared_ptr<const node_place> add_place(CLI::App& admin, const program& of) {
@@ -385,7 +345,7 @@ void add_admin_commands(CLI::App& app, invocation& call) {
   auto* admin =
       app.add_subcommand("admin", "Operate a node or cluster: backups, membership, certificates and diagnostics");
   admin->require_subcommand(1);
-  add_ca(*admin, call);
+  add_ca_commands(*admin, call.run);
   const auto place = add_place(*admin, call.of);
   add_question(*admin, place, call, "reload", "Reload a running node's config", run_reload_command);
   add_clock(*admin, place, call);

@@ -1,5 +1,6 @@
 # The commands of every program on the platform.
 cli_sources += files(
+  'admin/ca_arguments.cpp',
   'access_commands.cpp', 'admin_command.cpp', 'client_commands.cpp', 'command_line.cpp', 'contracts_command.cpp',
   'manual_commands.cpp', 'node_command.cpp', 'one_shot.cpp', 'repl_command.cpp', 'sdk_commands.cpp',
   'sim_commands.cpp', 'simulation/apps_under_test.cpp', 'simulation/simulated_code.cpp', 'token_command.cpp',

@@ -191,6 +191,9 @@ decision on(const state& now, const remove& wish, const context& about) {
 
 decision on(const state& now, const rebalance&, const context& about) {
   story of(now, about.now);
+  // A repeated standing ends a lost node's claim to its old shards.
+  for (const auto& member : now.nodes)
+    if (now.partial && member.standing == standing::lost) of.add(stood{member.id, standing::lost, about.now});
   if (!now.balancing) of.add(balancing{true, about.now});
   return std::move(of).end();
 }

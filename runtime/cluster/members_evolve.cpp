@@ -40,9 +40,16 @@ std::vector<std::uint64_t> missing_from(const std::vector<std::uint64_t>& others
 void track_substitutes(const state& now, place& shard, const std::vector<std::uint64_t>& voters) {
   const auto gone = missing_from(voters, shard.voters), added = missing_from(shard.voters, voters);
   for (std::size_t i = 0; i < std::min(gone.size(), added.size()); ++i) {
-    for (auto& entry : shard.substitutes)
-      if (entry.voter == gone[i]) entry.voter = added[i];
-    if (const auto* const who = find(now, gone[i]); who && who->standing == standing::lost)
+    // If a substitute was lost too, two nodes claim one vote. The earlier claim prevails.
+    auto& claims = shard.substitutes;
+    const auto is_of_this_vote = [&](const substitute& entry) { return entry.voter == gone[i]; };
+    const bool has_copy = shard.settled || std::ranges::none_of(claims, is_of_this_vote);
+    claims.erase(
+        std::remove_if(std::ranges::find(claims, added[i], &substitute::absent), claims.end(), is_of_this_vote),
+        claims.end());
+    for (auto& entry : claims)
+      if (is_of_this_vote(entry)) entry.voter = added[i];
+    if (const auto* const who = find(now, gone[i]); who && who->standing == standing::lost && has_copy)
       shard.substitutes.push_back({gone[i], added[i]});
   }
   std::erase_if(shard.substitutes, [&](const substitute& entry) {

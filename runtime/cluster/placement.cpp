@@ -65,7 +65,7 @@ class placement_planner {
       const auto& shard = now_.shards[i];
       const bool possible = std::ranges::all_of(shard.voters, [&](auto id) { return contains(eligible_, id); });
       if (shard.settled ? !more : possible) continue;
-      if (auto voters = repaired(shard.voters); voters != shard.voters) return placed_at(i, std::move(voters));
+      if (auto voters = repaired(shard); voters != shard.voters) return placed_at(i, std::move(voters));
     }
     return std::nullopt;
   }
@@ -75,7 +75,7 @@ class placement_planner {
       if (auto step = move_vote(high, low)) return step;
       // A step between two other nodes might have to be undone, so this waits for the shard.
       const auto is_candidate = [&, from = high, to = low](const members::place& shard) {
-        return can_move(shard.voters, from, to);
+        return can_move(shard, from, to);
       };
       if (now_.partial && std::ranges::any_of(now_.shards, is_candidate)) return std::nullopt;
     }
@@ -116,13 +116,15 @@ class placement_planner {
     return *std::ranges::max_element(voters.rbegin(), voters.rend(), {}, rank);
   }
 
-  [[nodiscard]] ids repaired(ids voters) const {
+  /// A shard that waits for a lost node is neither spread nor balanced, because that node's return would undo it.
+  [[nodiscard]] ids repaired(const members::place& shard) const {
+    auto voters = shard.voters;
     std::erase_if(voters, [&](std::uint64_t id) { return !contains(eligible_, id); });
     const auto wanted = std::min<std::size_t>(now_.replicas, eligible_.size());
     while (voters.size() > wanted) std::erase(voters, best_removal(voters));
     while (voters.size() < wanted) voters.push_back(best_addition(voters));
     if (voters.empty()) return voters;
-    while (!zones_.empty()) {
+    while (!zones_.empty() && shard.substitutes.empty()) {
       const auto removed = best_removal(voters), added = best_addition(voters, removed);
       if (added == 0 || neighbours(voters, added, removed) >= neighbours(voters, removed)) break;
       std::ranges::replace(voters, removed, added);
@@ -153,8 +155,10 @@ class placement_planner {
     return pairs;
   }
 
-  [[nodiscard]] bool can_move(const ids& voters, std::uint64_t from, std::uint64_t to) const {
-    return contains(voters, from) && !contains(voters, to) && neighbours(voters, to, from) <= neighbours(voters, from);
+  [[nodiscard]] bool can_move(const members::place& shard, std::uint64_t from, std::uint64_t to) const {
+    const auto& voters = shard.voters;
+    return shard.substitutes.empty() && contains(voters, from) && !contains(voters, to) &&
+           neighbours(voters, to, from) <= neighbours(voters, from);
   }
 
   /// In a partial cluster, the leadership moves with the vote if that balances it too.
@@ -163,7 +167,7 @@ class placement_planner {
     std::optional<placement> found;
     for (std::size_t i = 0; i < now_.shards.size(); ++i) {
       const auto& shard = now_.shards[i];
-      if (!shard.settled || !can_move(shard.voters, from, to)) continue;
+      if (!shard.settled || !can_move(shard, from, to)) continue;
       const bool is_best = !now_.partial || (shard.voters.front() == from) == moves_lead;
       if (is_best || !found) found = placed_at(i, shard.voters);
       if (is_best) break;

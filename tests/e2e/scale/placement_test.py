@@ -125,18 +125,21 @@ class PlacementTest(unittest.TestCase):
         cluster.revive("b")
         self.assertGreater(blob_file_bytes(b), 40 * PIECE_BYTES)
 
-        def copied() -> int:
-            return max((move["batches_copied"] for move in cluster.report()["moves"]), default=0)
+        def wait_for_batches(count: int) -> int:
+            """Returns the batches that remain."""
+            def look() -> list[int]:
+                report = cluster.report()
+                return [0] if held_by_name(report)["b"] == [] else [
+                    move["batches"] - move["batches_copied"] for move in report["moves"] if move["batches_copied"] >= count]
+            return int(eventually("the copy advances", look, PATIENCE_S, 0.2)[0])
 
-        started = time.monotonic()
         self.admin(a, "drain", "b", "--no-wait")
-        for name in "ab":
-            before = copied()
-            eventually("the copy advances", lambda: copied() > before, PATIENCE_S, 0.1)
+        for name, batches in (("a", 8), ("b", 32)):
+            remaining = wait_for_batches(batches)
             cluster.nodes[name].kill()
             cluster.revive(name)
         self.assertIn("none", self.admin(a, "drain", "b"))
-        self.assertGreater(time.monotonic() - started, 4)
+        self.assertLess(metrics_of(b)["bv_shard_copy_bytes_total"], (remaining + 24) * len(piece(0)))
         self.assertEqual(held_by_name(cluster.report()), {"a": [0, 1], "b": []})
         eventually("the disk of b shrinks", lambda: blob_file_bytes(b) < PIECE_BYTES, PATIENCE_S, 0.2)
         self.check_blobs(b, 160)

@@ -78,6 +78,7 @@ struct zoned_cluster {
   /// No voter could move to an active node in a zone with at least two voters fewer.
   [[nodiscard]] bool is_spread() const {
     for (const auto& shard : now.shards) {
+      if (!shard.substitutes.empty()) continue;
       std::map<std::string, std::size_t> counts;
       std::size_t most = 0;
       for (const auto id : shard.voters) most = std::max(most, ++counts[find(now, id)->zone]);
@@ -170,6 +171,23 @@ TEST_CASE("placement: a lost node gets the same shards back") {
   for (std::size_t i = 0; i < before.size(); ++i) {
     CHECK(std::ranges::is_permutation(cluster.now.shards[i].voters, before[i].voters));
     CHECK(cluster.now.shards[i].substitutes.empty());
+  }
+}
+
+TEST_CASE("zones: a zone that returns node by node gets no other shards, unless an operator rebalances") {
+  zoned_cluster cluster(1, 16, 3, {"x", "x", "y", "y", "z", "z"});
+  const auto of_first = cluster.shards_of(5), of_second = cluster.shards_of(6);
+  REQUIRE(cluster.run(lose{5}));
+  REQUIRE(cluster.run(lose{6}));
+  REQUIRE(cluster.run(regain{6, own_feature_level(), "", "z"}));
+  SUBCASE("the other node returns") {
+    REQUIRE(cluster.run(regain{5, own_feature_level(), "", "z"}));
+    CHECK(cluster.shards_of(5) == of_first);
+    CHECK(cluster.shards_of(6) == of_second);
+  }
+  SUBCASE("it does not") {
+    REQUIRE(cluster.run(rebalance{}));
+    CHECK(cluster.shards_of(6).size() == 16);
   }
 }
 

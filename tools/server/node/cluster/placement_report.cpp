@@ -39,7 +39,8 @@ std::vector<shard_move> moves_of(const runtime::cluster_status& cluster) {
       const auto follower =
           std::ranges::find(shard.followers, runtime::node_id{member.id}, &runtime::follower_status::node);
       const bool is_added = follower != shard.followers.end();
-      if (is_added && (follower->votes || follower->entries_behind <= copied_batches_behind_max)) continue;
+      if (is_added && follower->votes) continue;
+      if (is_added && !state.partial && follower->entries_behind <= copied_batches_behind_max) continue;
       if (is_added && state.shards[i].settled && member.standing == runtime::members::standing::lost) continue;
       const auto batches = shard.committed.value;
       moves.push_back({i, member.id, is_added ? batches - std::min(batches, follower->entries_behind) : 0, batches});

@@ -133,6 +133,7 @@ void replica::send(message what) {
   ++world.messages;
   if (world.passes && !world.passes(what)) return;
   const auto to = what.receiver;
+  if (to > world.servers.size()) return;  // see raft_group::disown()
   // Through its bytes, as between machines.
   auto data = encoded::encode(what);
   world.net.send(std::to_string(id.value), std::to_string(to), "", [&w = world, to, data = std::move(data)] {

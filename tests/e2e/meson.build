@@ -116,6 +116,7 @@ subdir('compaction')
 subdir('mistakes')
 subdir('patterns')
 subdir('repairs')
+subdir('scale')
 # What it walks, the node itself tells.
 contract_elements = executable('contract_elements', 'contract_elements.cpp', include_directories: root_inc, dependencies: [client_dep, typed_dep, boost_dep])
 walk_environment = e2e_environment + {'BV_CONTRACT_ELEMENTS': contract_elements.full_path()}

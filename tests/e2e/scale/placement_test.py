@@ -144,6 +144,7 @@ class PlacementTest(unittest.TestCase):
         eventually("the disk of b shrinks", lambda: blob_file_bytes(b) < PIECE_BYTES, PATIENCE_S, 0.2)
         self.check_blobs(b, 160)
 
+        self.restart(cluster, "a")  # batches in the leader's memory are not throttled
         started = time.monotonic()
         self.assertRegex(self.admin(a, "resume", "b"), r"copying shard \d to b: \d+% of [\d.]+ MiB")
         sent_bytes = metrics_of(a)["bv_shard_copy_bytes_total"]
@@ -221,6 +222,7 @@ class PlacementTest(unittest.TestCase):
         cluster = self.start("ab", 2, replicas=1, copies="replicas", settings={**BLOBS, "BV_CLUSTER_MOVE_BYTES_PER_S": MIB})
         a = cluster.nodes["a"]
         self.write_blobs(a, 200)
+        self.restart(cluster, "a")  # batches in the leader's memory are not throttled
 
         def fill_disk() -> None:
             disk = os.statvfs(data)

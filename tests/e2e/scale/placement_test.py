@@ -1,5 +1,5 @@
 """Where a cluster stores its shards: `bv admin copies`, moves, and zones."""
-# covers: tools/server/node/cluster/placement_meter.cpp
+# covers: tools/server/node/placement/placement_meter.cpp
 import base64
 import json
 import os
@@ -84,6 +84,8 @@ class PlacementTest(unittest.TestCase):
         self.assertGreater(whole_bytes, 120 * PIECE_BYTES)
         self.assertIn("stored on 4 of 4 nodes", self.admin(a, "copies"))
         self.admin(a, "copies", "some", code=2)
+        self.admin(d, "usage")
+        self.assertTrue((d.folder / "data/usage-history").exists())
 
         refusal = self.admin(a, "copies", "replicas", code=1)
         for expected in ("stored on 3 of 4 nodes", "the loss of 3 disks", "no node has a [node] zone", "not_confirmed"):
@@ -104,6 +106,7 @@ class PlacementTest(unittest.TestCase):
         log_bytes = sum(shard["log_bytes"] for shard in report["shards"])
         self.assertAlmostEqual(log_bytes / whole_bytes, 1, delta=0.4)
         eventually("the disk of d shrinks", lambda: blob_file_bytes(d) < 0.9 * whole_bytes, PATIENCE_S, 0.2)
+        self.assertFalse((d.folder / "data/usage-history").exists(), "a drop is no growth")
         self.assertEqual(json.loads(self.admin(d, "usage", "--json"))["sample"]["failedReads"], 0)
         self.check_blobs(d, 120)
 

@@ -73,7 +73,12 @@ void running_node::parts::start_doctor(const node_config& started_with) {
     return doctor::encode_facts(facts);
   };
   if (seat.links)
-    placement.start(cluster_node(), is_follower() ? nullptr : &store, started_with, seat.options.group.copying);
+    placement.start(cluster_node(), is_follower() ? nullptr : &store, started_with, seat.options.group.copying,
+                    [data_dir = started_with.node.data_dir] {
+                      // A moved shard would look like growth.
+                      forget_usage(data_dir);
+                      doctor::forget_disk_use(data_dir);
+                    });
   doctor_facts.start(gather, [this] {
     doctor::record_disk_use(config.node.data_dir, time.now());
     if (ready->check()) disk_usage->update();  // a log that is being copied would look like growth

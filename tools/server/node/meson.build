@@ -14,7 +14,7 @@ server_sources += files(
   'apps/app_agreement.cpp', 'data_folder/app_record.cpp', 'folder_check.cpp', 'apps/app_switch.cpp',
   'apps/reserved_names.cpp', 'apps/app_advice.cpp', 'apps/stored_entities.cpp',
   'cluster/cluster_progress.cpp', 'cluster/cluster_report.cpp', 'cluster/cluster_start.cpp', 'cluster/replica_setting.cpp',
-  'cluster/placement_facts.cpp', 'cluster/placement_meter.cpp', 'cluster/placement_report.cpp',
+  'cluster/placement_facts.cpp', 'placement/placement_meter.cpp', 'cluster/placement_report.cpp',
   'config/config.cpp', 'config/config_files.cpp', 'config/connector_checks.cpp', 'config/grant_warnings.cpp',
   'config/own_environment.cpp', 'config/program.cpp',
   'config/settings.cpp', 'config/ignored_settings.cpp', 'config/setting_index.cpp', 'config/setting_rules.cpp',

@@ -60,6 +60,8 @@ void record_disk_use(const std::string& data_dir, timestamp now) {
   write_if_possible(data_dir + disk_history_file, text);
 }
 
+void forget_disk_use(const std::string& data_dir) { cluster::remove_for_good(data_dir + disk_history_file); }
+
 std::optional<std::int64_t> growth_bytes_per_day(const std::vector<disk_sample>& samples) {
   if (samples.size() < samples_min) return std::nullopt;
   std::vector<double> slopes;

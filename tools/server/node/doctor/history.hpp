@@ -25,6 +25,7 @@ struct disk_sample {
 std::vector<disk_sample> read_disk_history(const std::string& data_dir, timestamp now);
 /// Adds a sample, unless the last one is less than an hour old.
 void record_disk_use(const std::string& data_dir, timestamp now);
+void forget_disk_use(const std::string& data_dir);
 
 /// The median slope of all pairs of samples (Theil-Sen), which a compaction or a temporary file barely changes.
 /// Nothing with fewer than seven samples. Their times must ascend.

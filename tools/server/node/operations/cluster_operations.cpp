@@ -9,10 +9,10 @@
 #include "tools/server/node/cluster/cluster_progress.hpp"
 #include "tools/server/node/cluster/cluster_report.hpp"
 #include "tools/server/node/cluster/cluster_start.hpp"
-#include "tools/server/node/cluster/placement_meter.hpp"
 #include "tools/server/node/cluster/placement_report.hpp"
 #include "tools/server/node/cluster/replica_setting.hpp"
 #include "tools/server/node/operations/bad_arguments.hpp"
+#include "tools/server/node/placement/placement_meter.hpp"
 
 namespace bv::tools {
 namespace {

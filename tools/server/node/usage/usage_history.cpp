@@ -67,4 +67,6 @@ void record_usage(const std::string& data_dir, const usage_snapshot& snapshot) {
   static_cast<void>(cluster::write_whole_file(data_dir + usage_history_file, text, 0644, cluster::existing::replace));
 }
 
+void forget_usage(const std::string& data_dir) { cluster::remove_for_good(data_dir + usage_history_file); }
+
 }  // namespace bv::tools

@@ -20,5 +20,6 @@ struct usage_snapshot {
 std::optional<usage_snapshot> read_usage_baseline(const std::string& data_dir, timestamp now);
 /// Adds the snapshot and removes those older than a week, unless the last one is less than six hours old.
 void record_usage(const std::string& data_dir, const usage_snapshot& snapshot);
+void forget_usage(const std::string& data_dir);
 
 }  // namespace bv::tools

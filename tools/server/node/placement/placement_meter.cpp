@@ -1,4 +1,4 @@
-#include "tools/server/node/cluster/placement_meter.hpp"
+#include "tools/server/node/placement/placement_meter.hpp"
 
 #include <sys/statvfs.h>
 
@@ -25,13 +25,16 @@ constexpr std::chrono::seconds placement_answer_timeout{2}, placement_gather_tim
 }  // namespace
 
 void placement_meter::start(runtime::node& node, storage::store* store, const node_config& config,
-                            std::shared_ptr<replication::copy_limits> limits) {
+                            std::shared_ptr<replication::copy_limits> limits, std::function<void()> on_shards_changed) {
   node_ = &node;
   store_ = store;
   data_dir_ = config.node.data_dir;
   format_ = config.storage.format;
   limits_ = std::move(limits);
+  on_shards_changed_ = std::move(on_shards_changed);
   shards_.resize(node.events().shard_count());
+  for (storage::shard_id shard{0}; shard.value < shards_.size(); shard = shard.next())
+    shards_[shard.value].is_held = node.events().holds(shard);
   collector_.start([this] { return encode_placement(gather()); }, [this] { sample(); }, std::chrono::seconds{1});
 }
 
@@ -48,7 +51,9 @@ void placement_meter::sample() {
     auto& history = shards_[shard.value];
     const position current{now, store_ ? store_->log->bounds(shard).last_offset : storage::event_offset{}};
     // A copy's progress is no load.
-    if (const bool is_held = node_->events().holds(shard); !is_held || !history.is_held)
+    const bool is_held = node_->events().holds(shard);
+    if (is_held != history.is_held) on_shards_changed_();
+    if (!is_held || !history.is_held || history.older.time == clock::time_point{})
       history = {.is_held = is_held, .older = current, .newer = current};
     else if (now - history.newer.time >= rate_period)
       history.older = std::exchange(history.newer, current);

@@ -2,6 +2,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <string>
 #include <vector>
@@ -21,8 +22,9 @@ class placement_meter {
   static bool is_own_request(std::uint64_t request_id) { return (request_id & request_mark) != 0; }
 
   /// `node` and `store` must live until stop(). `store` is null if the cluster's shards are not those of the main log.
+  /// `on_shards_changed` runs on the meter's thread when a shard has come or gone.
   void start(runtime::node& node, storage::store* store, const node_config& config,
-             std::shared_ptr<replication::copy_limits> limits);
+             std::shared_ptr<replication::copy_limits> limits, std::function<void()> on_shards_changed);
   void stop() { collector_.stop(); }
 
   /// For runtime::cluster_options::facts.
@@ -58,6 +60,7 @@ class placement_meter {
   std::string data_dir_;
   unsigned format_ = 0;
   std::shared_ptr<replication::copy_limits> limits_;
+  std::function<void()> on_shards_changed_;
   std::vector<shard_history> shards_;
 
   doctor::fact_collector collector_;

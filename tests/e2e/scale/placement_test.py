@@ -118,6 +118,7 @@ class PlacementTest(unittest.TestCase):
         self.assertEqual(report["warnings"], [])
         self.admin(d, "check")
 
+    @long_only
     def test_a_move_is_throttled_resumes_after_kills_and_empties_the_drained_node(self) -> None:
         rate = MIB // 2
         cluster = self.start("ab", 2, replicas=1, copies="replicas", settings={**BLOBS, "BV_CLUSTER_MOVE_BYTES_PER_S": rate})

@@ -22,7 +22,9 @@ NAMES = ["journal", "encryption", "commands", "hot", "http", "access-http", "acc
          "telemetry", "telemetry-cluster", "telemetry-storage", "telemetry-chart",
          "workflow", "workflow-resume", "chat", "chat-saturation", "chat-history", "feed", "feed-fan-out",
          "disk-log", "disk-expired", "disk-steady", "disk-list", "disk-backup",
-         "growth-entities", "growth-shards", "growth-state", "growth-journal", "growth-history", "growth-rare", "cluster-throughput", "cluster-latency", "cluster-failover", "cluster-idle", "cluster-transfer", "cluster-region", "sim"]
+         "growth-entities", "growth-shards", "growth-state", "growth-journal", "growth-history", "growth-rare", "cluster-throughput", "cluster-latency", "cluster-failover", "cluster-idle", "cluster-transfer", "cluster-region",
+         "scale-shoppers", "scale-telemetry", "scale-shards", "scale-messages", "sim"]
+SMALL_SCALE = {"scale-shards": ["--shards", "3,6"], "scale-messages": ["--nodes", "3,9", "--shards", "9"]}
 FIRST_OF_EACH_FAMILY = [next(names) for _, names in groupby(NAMES, lambda name: name.partition("-")[0])]
 KEYS = {"name", "value", "unit", "reference", "reference_value", "ratio", "p50_ms", "p99_ms", "cpu_us_per_op", "in_flight",
         "durability", "seed", "build", "checks", "curves", "node_per_op"}
@@ -40,7 +42,8 @@ class bench_test(unittest.TestCase):
     def test_each_says_one_object_and_what_it_checked(self):
         for name in FIRST_OF_EACH_FAMILY if IS_SHORT else NAMES:
             with self.subTest(name):
-                done = bench(name, "--json", "--seconds", "0.2", "--scale", "2000", "--seed", "7")
+                sizes = SMALL_SCALE.get(name, ["--nodes", "4", "--shards", "4"]) if name.startswith("scale") else []
+                done = bench(name, "--json", "--seconds", "0.2", "--scale", "2000", "--seed", "7", *sizes)
                 self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
                 said = json.loads(done.stdout)
                 self.assertEqual(set(said), KEYS)

@@ -78,6 +78,12 @@ class Chaos(unittest.TestCase):
         again = chaos("--network", "loopback", "--folder", "kept", cwd=self.folder, code=2)
         self.assertIn("is not empty", again.stderr)
 
+    def test_five_nodes_without_whole_copies_are_judged_by_the_union_of_their_disks(self):
+        report = json.loads(chaos("--nodes", 5, "--copies", "replicas", "--shards", 5, "--network", "loopback", "--faults", "kill,pause",
+                                  "--kills", 3, "--seed", 1, "--clients", 4, "--json", cwd=self.folder).stdout)
+        self.check(report)
+        self.assertIn("5 shards on three of them", report["machinery"])
+
     def test_an_interrupted_run_judges_what_there_is_and_leaves_no_process(self):
         run = subprocess.Popen([binary(), "chaos", "run", "--network", "loopback", "--faults", "kill", "--seconds", "300", "--json"],
                                cwd=self.folder, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)

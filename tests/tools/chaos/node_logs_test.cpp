@@ -5,6 +5,7 @@
 #include "actors/shop/commerce/contracts/cart.hpp"
 #include "base/schema/cluster/members.hpp"
 #include "storage/batch.hpp"
+#include "storage/directory/held_shards.hpp"
 #include "storage/store.hpp"
 #include "tests/storage/batches.hpp"
 #include "tests/storage/worlds.hpp"
@@ -142,6 +143,18 @@ TEST_CASE("chaos logs: an entry without records in the place of one with some is
   storage::scratch_folder in;
   CHECK(read({disk(in, "a", {added(1, 1, "MUG")}), disk(in, "b", {barrier(1, 1, 1)})}).disagreements ==
         "replicas_agree: n2 shard 0 batch 1 differs from n1's: default/cart/ann itemRemoved\n");
+}
+
+TEST_CASE("chaos logs: a node that does not store a shard is left out of its comparison") {
+  storage::scratch_folder in;
+  const auto without = disk(in, "a", {});
+  auto store = storage::open_rocks_store({.folder = without, .shards = 1}).value();
+  store.log->write_cursor(storage::feed_cursor, shard_id{0}, event_offset{1});
+  REQUIRE(store.close());
+  const auto all = read({without, disk(in, "b", {added(1, 1, "MUG")}), disk(in, "c", {added(1, 1, "PEN")})});
+  CHECK(all.logs.records.size() == 1);
+  CHECK(all.logs.copies == std::vector<std::uint16_t>{2});
+  CHECK(all.disagreements == "replicas_agree: n3 shard 0 batch 1 differs from n2's: default/cart/ann itemRemoved\n");
 }
 
 TEST_CASE("chaos logs: read models are laid beside the first node's, without the runtime's own rows") {

@@ -10,6 +10,8 @@
 #include "actors/domains.hpp"
 #include "base/hash.hpp"
 #include "base/schema/cluster/members.hpp"
+#include "runtime/shard_rows/table_shards.hpp"
+#include "runtime/shard_rows/tagged_rows.hpp"
 #include "sim/checkers/read_events.hpp"
 #include "sim/observe/breach.hpp"
 #include "sim/plan/playbook.hpp"
@@ -133,10 +135,28 @@ class log_reader {
         rows.emplace(key, value);
         return true;
       }));
-      tables_.try_emplace(name, rows);
+      BV_ASSIGN(const auto states, runtime::table_shards::load(*table, shards_));
+      if (states.any(runtime::table_shards::state::ready)) {
+        add_rows_by_shard(name, states, rows);
+        continue;
+      }
+      if (node_ == 0) tables_[name] = rows;
       logs_.read_models.push_back({node_, name, std::move(rows), tables_[name]});
     }
     return {};
+  }
+
+  /// Each shard of a per-shard read model is compared with the first node that has it.
+  void add_rows_by_shard(const std::string& table, const runtime::table_shards& states,
+                         const sim::read_model_rows& rows) {
+    std::vector<sim::read_model_rows> by_shard(shards_);
+    for (const auto& [key, value] : rows) by_shard.at(runtime::split_tag(value).shard).emplace(key, value);
+    for (std::size_t shard = 0; shard < shards_; ++shard) {
+      if (states.of(shard) != runtime::table_shards::state::ready) continue;
+      auto name = fmt::format("{} shard {}", table, shard);
+      const auto& first = tables_.try_emplace(name, by_shard[shard]).first->second;
+      logs_.read_models.push_back({node_, std::move(name), std::move(by_shard[shard]), first});
+    }
   }
 
   const std::uint16_t shards_;

@@ -112,7 +112,7 @@ class GrowthTest(unittest.TestCase):
         self.receiver = self.enterContext(closing(Receiver()))
         self.config = self.folder / "node.toml"
         self.config.write_text(self.broker.outgoing_config())
-        self.cluster = Cluster(self.folder, SHARDS, settings={"BV_CLUSTER_COPIES": "replicas", "BV_NODE_SAMPLE_DATA": "false", **AT_HOME})
+        self.cluster = Cluster(self.folder, SHARDS, copies="replicas", settings={"BV_NODE_SAMPLE_DATA": "false", **AT_HOME})
         self.nodes: dict[str, Node] = self.cluster.nodes
         for node in self.nodes.values():
             self.spawn(node)
@@ -167,15 +167,9 @@ class GrowthTest(unittest.TestCase):
         self.client.post("/api/transfers", {"to": receiver, "amount": usd(minor)}, sender, f"transfer-{number}")
         self.transfers.append((sender, receiver, minor))
 
-    def admin(self, *arguments: str) -> subprocess.CompletedProcess[str]:
-        return subprocess.run([binary(), "admin", "--data-dir", self.nodes["a"].folder / "data", *arguments, "--json"],
-                              capture_output=True, text=True, timeout=PATIENCE_S)
-
-    def report(self) -> Any:
-        return json.loads(self.admin("nodes").stdout)
-
     def change(self, command: str, name: str) -> None:
-        done = self.admin(command, name, "--no-wait")
+        done = subprocess.run([binary(), "admin", "--data-dir", self.nodes["a"].folder / "data", command, name, "--no-wait"],
+                              capture_output=True, text=True, timeout=PATIENCE_S)
         self.assertEqual(done.returncode, 0, done.stderr)
 
     def await_progress(self) -> None:
@@ -193,10 +187,9 @@ class GrowthTest(unittest.TestCase):
 
     def await_placement(self, names: set[str]) -> None:
         def is_placed() -> bool:
-            report = self.report()
+            report = self.cluster.wait_until_placed(timeout_s=PATIENCE_S)
             votes = {node["name"]: node["votes"] for node in report["nodes"]}
-            return (not report["problems"] and report["settled"] == SHARDS and set(votes) == names and sum(votes.values()) == 3 * SHARDS
-                    and max(votes.values()) - min(votes.values()) <= 1)
+            return not report["problems"] and set(votes) == names and max(votes.values()) - min(votes.values()) <= 1
 
         eventually(f"the shards are spread over {sorted(names)}", is_placed, PATIENCE_S, 0.2)
         self.await_progress()
@@ -205,7 +198,7 @@ class GrowthTest(unittest.TestCase):
         joining = {name: self.cluster.newcomer(name) for name in names}
         for node in joining.values():
             self.spawn(node)
-        eventually("the new nodes wait", lambda: {node["name"] for node in self.report()["waiting"]} == set(names), PATIENCE_S, 0.2)
+        eventually("the new nodes wait", lambda: {node["name"] for node in self.cluster.report()["waiting"]} == set(names), PATIENCE_S, 0.2)
         for name in names:
             self.change("join", name)
         self.kill_and_restart(self.nodes)

@@ -39,9 +39,9 @@ class SmallDisksTest(unittest.TestCase):
                 self.skipTest("mounting a small file system is not permitted here")
             self.addCleanup(subprocess.run, ["umount", "-l", data], capture_output=True)
 
-    def start(self, copies: str) -> list[Node]:
-        settings = {**hosting(), "BV_LUA_FILES": Path(__file__).with_name("blobs.lua"), "BV_CLUSTER_COPIES": copies}
-        cluster = self.enterContext(closing(Cluster(self.folder, SHARDS, tuple(NAMES), replicas=3, settings=settings)))
+    def start(self) -> list[Node]:
+        settings = {**hosting(), "BV_LUA_FILES": Path(__file__).with_name("blobs.lua")}
+        cluster = self.enterContext(closing(Cluster(self.folder, SHARDS, tuple(NAMES), copies="replicas", settings=settings)))
         return list(cluster.start().nodes.values())
 
     def write(self, nodes: list[Node], size_mib: int) -> int:
@@ -61,7 +61,7 @@ class SmallDisksTest(unittest.TestCase):
 
     def test_each_data_directory_is_smaller_than_the_data(self) -> None:
         size_mib = 32
-        nodes = self.start("replicas")
+        nodes = self.start()
         self.read(nodes, self.write(nodes, size_mib))
         for node in nodes:
             self.assertEqual(node.stop(), 0)
@@ -72,7 +72,7 @@ class SmallDisksTest(unittest.TestCase):
     @long_only
     def test_the_data_is_larger_than_a_disk_and_survives_a_kill_of_all_nodes(self) -> None:
         self.limit_disks(512)
-        nodes = self.start("replicas")
+        nodes = self.start()
         pieces = self.write(nodes, 528)
         for node in nodes:
             node.kill()

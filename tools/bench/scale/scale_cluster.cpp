@@ -3,9 +3,7 @@
 #include <time.h>
 
 #include <algorithm>
-#include <filesystem>
-#include <fstream>
-#include <map>
+#include <boost/json/parse.hpp>
 #include <utility>
 
 #include "tools/bench/disk/disk_node.hpp"
@@ -68,11 +66,19 @@ result<void> scale_cluster::restart() {
 }
 
 result<bool> scale_cluster::is_settled() {
-  std::map<std::string, std::size_t> led;
-  BV_ASSIGN(const auto view, nodes_[0].look_at_cluster(scale_wait_max));
-  for (const auto& shard : view.shards) ++led[shard.leader];
-  const auto led_max = (shards_ + nodes_.size() - 1) / nodes_.size();
-  return !led.contains("") && std::ranges::all_of(led, [&](const auto& node) { return node.second <= led_max; });
+  BV_ASSIGN(const auto response, http_client::get(nodes_[0].address(), "/api/bv/placement"));
+  if (response.status != 200) return false;
+  const auto report = boost::json::parse(response.body);
+  const auto is_placed = [](const boost::json::value& shard) {
+    const auto* const holders = shard.as_object().if_contains("holders");
+    return holders && holders->as_array().size() == replicas;
+  };
+  const auto leads_its_share = [this](const boost::json::value& node) {
+    return node.at("leads").to_number<std::size_t>() <= (shards_ + nodes_.size() - 1) / nodes_.size();
+  };
+  return report.at("copies") == "replicas" && report.at("problems").as_array().empty() &&
+         std::ranges::all_of(report.at("shards").as_array(), is_placed) &&
+         std::ranges::all_of(report.at("nodes").as_array(), leads_its_share);
 }
 
 std::vector<std::uint16_t> scale_cluster::ports() const {

@@ -160,7 +160,8 @@ class GrowthTest(unittest.TestCase):
         customer = f"buyer-{number}"
         for line in range(2):
             self.client.post("/api/cart/items", {"sku": SKUS[(number + line) % len(SKUS)], "quantity": 1}, customer, f"line-{line}")
-        self.orders[customer] = self.client.post("/api/orders", {}, customer, "checkout")["id"]
+        self.client.post("/api/orders", {"orderId": f"order-{number}"}, customer, "checkout")
+        self.orders[customer] = f"order-{number}"
 
     def pay(self, number: int) -> None:
         sender, receiver, minor = WALLETS[number % len(WALLETS)], WALLETS[(number + 1) % len(WALLETS)], 1 + number % 7

@@ -52,7 +52,7 @@ result<std::uint64_t> disk_node::stop_and_compact() {
 result<std::uint64_t> compact_data_dir(const std::string& data_dir, std::uint16_t shards) {
   // The second opening replaces RocksDB's manifests, which list every flush and compaction since the first.
   for (const bool rewrites : {true, false}) {
-    BV_ASSIGN(auto store, storage::open_rocks_store({.folder = data_dir, .shards = shards}));
+    BV_ASSIGN(auto store, storage::open_rocks_store({.folder = data_dir, .shards = shards, .catches_up = false}));
     if (rewrites) BV_TRY(store.log->scrub().and_then([&] { return store.derived->scrub(); }));
     BV_TRY(store.close());
   }

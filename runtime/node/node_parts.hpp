@@ -94,6 +94,8 @@ struct node::parts {
   void start_shards(std::function<void(result<void>)> started);
   void spawn_facts_rounds();
   void spawn_time_closer();
+  /// Only in a cluster: see background_interval_for().
+  [[nodiscard]] duration background_interval() const;
   void watch_integrity();
   void scrub_later(const caf::actor& worker, storage::shard_id shard);
   void report_damage(storage::shard_id shard, storage::log_index index);

@@ -12,6 +12,7 @@
 #include "runtime/node/node_parts.hpp"
 #include "runtime/node/retention_runner.hpp"
 #include "runtime/node/time_closer.hpp"
+#include "runtime/order/background_interval.hpp"
 #include "runtime/order/stored_stamps.hpp"
 #include "runtime/progress/dormant_cursors.hpp"
 #include "runtime/random.hpp"
@@ -150,6 +151,12 @@ void node::parts::start_shards(std::function<void(result<void>)> started) {
     caf::anon_send(shard, start_shard{[all](result<void> one) { all->done(std::move(one)); }});
 }
 
+duration node::parts::background_interval() const {
+  const auto members = who->now();
+  const auto nodes = members->state.nodes.size();
+  return background_interval_for(nodes, members->state.partial ? members->state.replicas : nodes);
+}
+
 void node::parts::spawn_time_closer() {
   constexpr std::uint64_t fetch_ms_max = 250;
   const auto fetch_commit = [this](storage::shard_id shard) {
@@ -169,7 +176,7 @@ void node::parts::spawn_time_closer() {
   closer = system.spawn<time_closer>(log.stamps(), links ? &*links : nullptr, fetch_commit,
                                      read_barrier::environment{std::bind_front(&parts::level, this), announce_commit,
                                                                derive_seed(options.seed, "barrier")},
-                                     std::move(bound));
+                                     std::move(bound), std::bind_front(&parts::background_interval, this));
   if (!links) return;
   links->stamp_with(log.stamps().clock(), closer);
   links->watch(closer);

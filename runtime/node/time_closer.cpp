@@ -11,12 +11,13 @@ namespace bv::runtime {
 
 time_closer::time_closer(caf::actor_config& config, stamp_tracker& stamps, shard_links* links,
                          commit_fetcher fetch_commit, read_barrier::environment barriers,
-                         stamp_bound::environment bound)
+                         stamp_bound::environment bound, std::function<duration()> rest)
     : mailed_actor(config),
       stamps_(stamps),
       links_(links),
       self_(links ? links->self().node : node_id{}),
       fetch_commit_(std::move(fetch_commit)),
+      rest_(std::move(rest)),
       needs_bound_(std::move(bound.is_needed)),
       bound_(
           *bound.journal,
@@ -108,12 +109,22 @@ void time_closer::want(const want_closed& wanted) {
 }
 
 void time_closer::begin_round() {
-  if (round_ || stamps_.closed() >= (in_interval_ ? urgent_ : wanted_)) return;
+  if (round_ || stamps_.closed() >= (in_interval_ || is_resting_ ? urgent_ : wanted_)) return;
   const auto committed = stamps_.committed();
   round_.emplace(std::max(wanted_, committed.time), committed.last.size());
   repeated_ = fetched_ = false;
   request_reports();
   start_interval();
+  start_rest();
+}
+
+void time_closer::start_rest() {
+  const auto rest = rest_();
+  if (rest <= round_interval || std::exchange(is_resting_, true)) return;
+  after(rest, [this] {
+    is_resting_ = false;
+    begin_round();
+  });
 }
 
 void time_closer::start_interval() {

@@ -39,9 +39,10 @@ class time_closer final : public mailed_actor {
   /// Makes this node learn a shard's commit index now instead of with the next heartbeat.
   using commit_fetcher = std::function<void(storage::shard_id)>;
 
-  /// `links` is null on a single node, which needs no rounds.
+  /// `links` is null on a single node, which needs no rounds. `rest` is the time between rounds for which no request
+  /// waits, if that is longer than `round_interval`.
   time_closer(caf::actor_config& config, stamp_tracker& stamps, shard_links* links, commit_fetcher fetch_commit,
-              read_barrier::environment barriers, stamp_bound::environment bound);
+              read_barrier::environment barriers, stamp_bound::environment bound, std::function<duration()> rest);
 
   caf::behavior make_behavior() override;
   void on_exit() override;
@@ -69,6 +70,7 @@ class time_closer final : public mailed_actor {
   void on_report(node_id reporter, frames::closed report);
   void fetch_commits();
   void start_interval();
+  void start_rest();
   void close_in_background();
   void check_versions();
   void after(duration delay, std::function<void()> action);
@@ -78,13 +80,14 @@ class time_closer final : public mailed_actor {
   const node_id self_;
   const commit_fetcher fetch_commit_;
   std::optional<read_barrier> barrier_;  ///< in a cluster
+  const std::function<duration()> rest_;
   const std::function<bool()> needs_bound_;
   stamp_bound bound_;
   std::map<node_id, timestamp> awaiting_bound_;  ///< by requester
   timestamp wanted_, urgent_;
   std::optional<closing_round> round_;
   bool repeated_ = false, fetched_ = false;  ///< of the current round
-  bool in_interval_ = false;
+  bool in_interval_ = false, is_resting_ = false;
   stamp_tracker::wait_handle committing_, background_;
   std::map<node_id, stamp_tracker::wait_handle> settling_;  ///< by requester
   std::map<std::uint64_t, pending_close> pending_;

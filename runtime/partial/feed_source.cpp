@@ -63,7 +63,7 @@ void feed_source::flush(node_id to) {
     if (receiver == subscribers_.end() || !send_parts(to, receiver->second, false)) return;
     receiver->second.was_flushed = true;
     // The frame may have been dropped.
-    if (!is_round_scheduled_.exchange(true)) around_.schedule(interval, [this] { run_round(false); });
+    if (!is_round_scheduled_.exchange(true)) around_.schedule(around_.interval(), [this] { run_round(false); });
   });
 }
 
@@ -94,7 +94,7 @@ void feed_source::run_round(bool is_prompt) {
       for (const auto& [shard, subscribed] : receiver.shards) is_busy = is_busy || has_news(shard, subscribed);
     if (!is_busy || is_round_scheduled_.exchange(true)) return;
   }
-  around_.schedule(interval, [this] { run_round(false); });
+  around_.schedule(around_.interval(), [this] { run_round(false); });
 }
 
 bool feed_source::has_news(storage::shard_id shard, const subscription& subscribed) const {

@@ -22,7 +22,6 @@ namespace bv::runtime {
 /// Threads: any. All work runs through `schedule`.
 class feed_source {
  public:
-  static constexpr duration interval = std::chrono::milliseconds{50};
   static constexpr duration prompt_interval = std::chrono::milliseconds{2};
 
   struct environment {
@@ -33,6 +32,7 @@ class feed_source {
     std::function<bool(node_id, frames::frame&)> send;
     /// Runs the actions one at a time, on an actor that may wait for the disk.
     std::function<void(duration delay, std::function<void()>)> schedule;
+    std::function<duration()> interval;
   };
   explicit feed_source(environment around);
 

@@ -36,7 +36,8 @@ void node::parts::connect_feeds() {
   // Timeouts must not wait behind a long read.
   const auto schedule_call = [feed_worker, call_workers, turn = std::make_shared<std::atomic<std::size_t>>()](
                                  duration delay, std::function<void()> action) {
-    run_on(delay > duration::zero() ? feed_worker : call_workers[++*turn % call_workers.size()], delay, std::move(action));
+    run_on(delay > duration::zero() ? feed_worker : call_workers[++*turn % call_workers.size()], delay,
+           std::move(action));
   };
   calls = std::make_unique<call_exchange>(call_exchange::environment{
       .self = options.cluster->self.node,
@@ -50,11 +51,13 @@ void node::parts::connect_feeds() {
                                          .holdings = log.holdings(),
                                          .is_usable = [this] { return !integrity.is_quarantined(); },
                                          .send = std::bind_front(&shard_links::send_unless_busy, &*links),
-                                         .schedule = std::bind_front(run_on, feed_worker)});
+                                         .schedule = std::bind_front(run_on, feed_worker),
+                                         .interval = std::bind_front(&parts::background_interval, this)});
   links->carry(*feeds, *calls);
-  log.connect(*calls, derive_seed(options.seed, "filters"), [this](storage::shard_id shard, std::function<void()> action) {
-    caf::anon_send(mailer.shards[shard.value], run_action{std::move(action)});
-  });
+  log.connect(*calls, derive_seed(options.seed, "filters"),
+              [this](storage::shard_id shard, std::function<void()> action) {
+                caf::anon_send(mailer.shards[shard.value], run_action{std::move(action)});
+              });
   serve_stale_views(*calls, ways);
 }
 

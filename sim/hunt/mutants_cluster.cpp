@@ -16,8 +16,6 @@ std::vector<mutant> replica_mutants() {
        "commits_are_safe"},
       {"time-closed-before-commit", "A node takes a time for closed before it has the batches that the leaders report.",
        "read_models_follow"},
-      {"stamp-bound-not-stored", "A restart forgets the times that a node has promised to stamp past.",
-       "read_models_follow"},
       {"stale-vote-counted", "A candidate counts votes that it got in an earlier term.", "one_leader_a_term"},
       {"conflicting-tail-kept", "A follower assumes that an existing entry matches the leader's entry at that index.",
        "replicas_agree"},

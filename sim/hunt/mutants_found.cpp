@@ -113,6 +113,8 @@ std::vector<mutant> regression_mutants() {
        "read_models_follow"},
       {"dormant-reader-misses-replaced-event",
        "A replaced event does not wake the readers of the event that it becomes.", "read_models_follow"},
+      {"stamp-bound-not-stored", "A restart forgets the times that a node has promised to stamp past.",
+       "read_models_follow"},
       {"query-skips-its-read-model", "A consistent query waits for the log, but not for its read model.", "expected"},
       {"barrier-ignores-commit-indexes",
        "A read barrier passes before the node has the batches that the leaders report.", "expected"},

@@ -120,7 +120,7 @@ class GrowthTest(unittest.TestCase):
             node.wait_until_ready()
         self.client = AnyNode(self.cluster)
         self.random = random.Random(1)
-        self.orders: dict[str, str] = {}  # by customer
+        self.orders: list[str] = []
         self.transfers: list[tuple[str, str, int]] = []
         self.threads = self.enterContext(ThreadPoolExecutor(8))
         self.load_ends, self.streams_end = threading.Event(), threading.Event()
@@ -161,7 +161,7 @@ class GrowthTest(unittest.TestCase):
         for line in range(2):
             self.client.post("/api/cart/items", {"sku": SKUS[(number + line) % len(SKUS)], "quantity": 1}, customer, f"line-{line}")
         self.client.post("/api/orders", {"orderId": f"order-{number}"}, customer, "checkout")
-        self.orders[customer] = f"order-{number}"
+        self.orders.append(f"order-{number}")
 
     def pay(self, number: int) -> None:
         sender, receiver, minor = WALLETS[number % len(WALLETS)], WALLETS[(number + 1) % len(WALLETS)], 1 + number % 7
@@ -217,12 +217,21 @@ class GrowthTest(unittest.TestCase):
         for name in names:
             self.assertEqual(self.nodes.pop(name).process.wait(PATIENCE_S), 3)
 
+    def listed_orders(self) -> list[str]:
+        """Each page comes from another node."""
+        listed, query = list[str](), ""
+        while True:
+            page = self.client.get("/api/orders?limit=25" + query, "auditor").json
+            listed += [row["id"] for row in page["items"]]
+            if "nextCursor" not in page:
+                return listed
+            query = "&cursor=" + page["nextCursor"]
+
     def check_books(self) -> None:
-        books = audit(self.client, self.orders.values(), dict.fromkeys(SKUS, STOCK))
+        books = audit(self.client, self.orders, dict.fromkeys(SKUS, STOCK))
         self.assertEqual(books.problems, [])
         self.assertEqual((books.orders, sum(books.sold.values())), (len(self.orders), 2 * len(self.orders)))
-        for customer, order in self.orders.items():
-            self.assertEqual([row["id"] for row in self.client.get("/api/orders", customer).json["items"]], [order])
+        self.assertCountEqual(self.listed_orders(), self.orders)
         expected = dict.fromkeys(WALLETS, FUNDS)
         for sender, receiver, minor in self.transfers:
             expected[sender] -= minor
@@ -258,6 +267,8 @@ class GrowthTest(unittest.TestCase):
             self.grow(names)
         self.kill_and_restart(self.nodes)
         ledger(self.nodes["g"])
+        started = set(self.orders)
+        eventually("seven nodes list the orders", lambda: started <= set(self.listed_orders()), PATIENCE_S)
         for names in ["bcde"] if IS_SHORT else "bcde":
             self.shrink(names)
 

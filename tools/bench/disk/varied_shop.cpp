@@ -47,11 +47,13 @@ result<void> varied_shop::stock() {
 result<loop_outcome> varied_shop::serve(std::uint64_t shoppers, std::uint32_t clients, double per_second) {
   std::uint64_t started = 0, paid = 0;
   std::vector<std::string> customers(clients);
+  std::vector<bool> is_checking_out(clients);
   const auto next = [&](std::uint32_t client, std::uint64_t count) -> std::string {
     const auto step = count % requests_per_shopper;
     if (step == 0 && started++ >= shoppers) return "";
     if (step == 0) customers[client] = fmt::format("u{:012x}", random_.next() >> 16);
     const auto headers = "X-User-Id: " + customers[client] + "\r\nIdempotency-Key: " + random_uuid(random_);
+    is_checking_out[client] = step == 2;
     if (step == 2) return request_with(headers + "\r\nPrefer: wait=20", "POST /api/orders", "{}");
     const auto& sku = skus_[2 * random_.below(skus_.size() / 2) + step];  // two different products
     return request_with(headers, "POST /api/cart/items",
@@ -61,12 +63,18 @@ result<loop_outcome> varied_shop::serve(std::uint64_t shoppers, std::uint32_t cl
   form.requests_a_round = requests_per_shopper;
   form.rounds_per_second = per_second;
   form.rounds_max = shoppers;
-  form.on_response = [&](std::uint32_t, std::string_view response, float) {
-    if (response.find(R"("status":"paid")") != response.npos) ++paid;
+  std::string unpaid;
+  form.on_response = [&](std::uint32_t client, std::string_view response, float) {
+    if (!is_checking_out[client]) return;
+    if (response.find(R"("status":"paid")") == response.npos)
+      unpaid = response;
+    else
+      ++paid;
   };
   BV_ASSIGN(auto outcome, run_http_load(ports_, clients, std::numeric_limits<double>::infinity(), next, form));
   BV_TRY(check_responses(outcome));
-  if (paid != shoppers) return check_failed(fmt::format("{} of {} orders were paid", paid, shoppers));
+  if (paid != shoppers)
+    return check_failed(fmt::format("{} of {} orders were paid; another: {}", paid, shoppers, unpaid));
   return outcome;
 }
 

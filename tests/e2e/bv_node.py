@@ -12,7 +12,7 @@ import tempfile
 import time
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import Any
+from typing import Any, TypeVar, cast
 
 ROOT = Path(__file__).resolve().parents[2]
 # Many nodes run on this machine at a time, some started by scripts: none of them takes the port that is RPC's by default.
@@ -306,9 +306,12 @@ def suspend(pid):
     eventually(f"process {pid} has stopped", is_stopped)
 
 
-def long_only(test):
+Test = TypeVar("Test")
+
+
+def long_only(test: Test) -> Test:
     """Omits a test case from short runs."""
-    return None if IS_SHORT else test
+    return cast(Test, None) if IS_SHORT else test
 
 
 def needs_apps(test):

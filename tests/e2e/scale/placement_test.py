@@ -60,11 +60,13 @@ class PlacementTest(unittest.TestCase):
 
     def write_blobs(self, node: Node, count: int) -> None:
         for number in range(count):
-            eventually("a write succeeds", lambda: node.request("POST", f"/api/actors/blob/{number}/append", {"text": piece(number)}, "ada", str(number)).ok)
+            path = f"/api/actors/blob/{number}/append"
+            eventually("a write succeeds", lambda: node.request("POST", path, {"text": piece(number)}, "ada", str(number)).ok)
 
     def check_blobs(self, node: Node, count: int) -> None:
         for number in range(count):
-            events = eventually("a read succeeds", lambda: (read := node.request("GET", f"/api/actors/blob/{number}/events")).ok and read).json["items"]
+            path = f"/api/actors/blob/{number}/events"
+            events = eventually("a read succeeds", lambda: (read := node.request("GET", path)).ok and read).json["items"]
             self.assertTrue([event["payload"]["text"] for event in events] == [piece(number)], f"blob {number}")
 
     def restart(self, cluster: Cluster, name: str) -> None:
@@ -95,7 +97,8 @@ class PlacementTest(unittest.TestCase):
         self.addCleanup(os.close, prompted)
         for response, code, copies in ((b"\n", 1, "all"), (b"y\n", 0, "replicas")):
             os.write(terminal, response)
-            done = subprocess.run([binary(), "admin", "copies", "replicas", "--data-dir", a.folder / "data"], stdin=prompted, capture_output=True, text=True)
+            done = subprocess.run([binary(), "admin", "copies", "replicas", "--data-dir", a.folder / "data"], stdin=prompted,
+                                  capture_output=True, text=True)
             self.assertIn("Drop the other copies?", done.stderr)
             self.assertEqual((done.returncode, cluster.report()["copies"]), (code, copies), done.stderr)
         report = json.loads(self.admin(a, "copies", "replicas", "--json"))  # a repetition needs no confirmation
@@ -222,7 +225,7 @@ class PlacementTest(unittest.TestCase):
         data.mkdir(parents=True)
         if subprocess.run(["mount", "-t", "tmpfs", "-o", "size=512m,mode=700", "bv-e2e", data], capture_output=True).returncode:
             self.skipTest("mounting a small file system is not permitted here")
-        self.addCleanup(subprocess.run, ["umount", "-l", data], capture_output=True)
+        self.addCleanup(lambda: subprocess.run(["umount", "-l", data], capture_output=True))
         cluster = self.start("ab", 2, replicas=1, copies="replicas", settings={**BLOBS, "BV_CLUSTER_MOVE_BYTES_PER_S": MIB})
         a = cluster.nodes["a"]
         self.write_blobs(a, 200)

@@ -177,9 +177,10 @@ TEST_CASE("placement: a lost node gets the same shards back") {
 TEST_CASE("zones: a zone that returns node by node gets no other shards, unless an operator rebalances") {
   zoned_cluster cluster(1, 16, 3, {"x", "x", "y", "y", "z", "z"});
   const auto of_first = cluster.shards_of(5), of_second = cluster.shards_of(6);
-  REQUIRE(cluster.run(lose{5}));
+  REQUIRE(cluster.begin(lose{5}));
   REQUIRE(cluster.run(lose{6}));
   REQUIRE(cluster.run(regain{6, own_feature_level(), "", "z"}));
+  CHECK(cluster.shards_of(6) == of_second);
   SUBCASE("the other node returns") {
     REQUIRE(cluster.run(regain{5, own_feature_level(), "", "z"}));
     CHECK(cluster.shards_of(5) == of_first);

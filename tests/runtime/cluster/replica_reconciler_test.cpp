@@ -7,6 +7,7 @@
 #include <memory>
 #include <vector>
 
+#include "runtime/replication/copy_limits.hpp"
 #include "tests/runtime/replication/cluster.hpp"
 
 using namespace bv;
@@ -21,8 +22,9 @@ using ids = std::vector<std::uint64_t>;
 
 /// A keeper at each server, all with one wish; whoever leads acts.
 struct kept_group {
-  explicit kept_group(std::uint64_t seed, std::size_t founders = 3)
-      : groups({.seed = seed, .group = replication::quick_group()}) {
+  explicit kept_group(std::uint64_t seed, std::size_t founders = 3,
+                      const replication::group_options& options = replication::quick_group())
+      : groups({.seed = seed, .group = options}) {
     groups.found(founders);
     REQUIRE(groups.await_leader());
     tick_later();
@@ -149,6 +151,21 @@ TEST_CASE("replica reconciler: waits for a permit, and gives it back when the ne
   world.permits.give_back();
   CHECK(world.groups.run_until([&] { return world.is_so(); }, 10s));
   world.groups.run_for(1s);
+  CHECK(world.permits.take());
+}
+
+TEST_CASE("replica reconciler: a slow copy keeps the permit, and a cancelled one gives it back and is removed") {
+  auto options = replication::quick_group();
+  options.copying = std::make_shared<replication::copy_limits>(200);
+  kept_group world(7, 3, options);
+  write(world.groups, 400);
+  world.groups.add_server().start();
+  world.wish({1, 2, 3, 4}, {});
+  world.groups.run_for(70s);
+  REQUIRE_FALSE(world.is_so());
+  REQUIRE_FALSE(world.permits.take());
+  world.wish({1, 2, 3}, {});
+  CHECK(world.groups.run_until([&] { return world.is_so(); }, 5s));
   CHECK(world.permits.take());
 }
 

@@ -61,7 +61,7 @@ constexpr const char* enabling_configs[] = {
        http.hsts_s = 1
        graphql.persisted = 'p')",
     "caf.enabled = true\nmqtt.enabled = true",
-    "cluster = {seeds = ['a:1', 'b:1'], replicas = 2, insecure = true}",
+    "cluster = {seeds = ['a:1', 'b:1'], replicas = 2, insecure = true}\nnode.zone = 'west'",
     "cluster = {seeds = ['a:1'], certificate = 'c', key = 'k', authority = 'a'}",
     "region = {name = 'e', number = 0, deployment = 'd', starts_as = 'primary', nodes = ['a:1'], insecure = true}",
     "region = {name = 'e', number = 0, deployment = 'd', starts_as = 'primary', nodes = ['a:1'], certificate = 'c', "

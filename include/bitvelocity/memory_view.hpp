@@ -20,11 +20,12 @@ namespace bv {
 struct query_caller {
   std::string principal = {};
   timestamp now = {};
-  std::vector<std::string> scopes = {};  ///< compared exactly
-  std::string roles = {};                ///< separated by spaces
+  std::vector<std::string> scopes = {};   ///< compared exactly
+  std::string roles = {};                 ///< separated by spaces
+  const runtime::facts* known = nullptr;  ///< the other read models, for `table::lookup`
 };
 
-/// It has one tenant, no signals, no encryption and no other read models to `lookup`.
+/// It has one tenant, no signals and no encryption.
 class memory_view {
  public:
   explicit memory_view(domain_view definition);

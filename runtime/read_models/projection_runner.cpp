@@ -9,6 +9,7 @@
 #include "runtime/mail_back.hpp"
 #include "runtime/read_models/drop_read_model.hpp"
 #include "runtime/read_models/pending_events.hpp"
+#include "runtime/shard_of.hpp"
 #include "runtime/user_code.hpp"
 #include "storage/journal.hpp"
 
@@ -51,9 +52,14 @@ caf::behavior projection_runner::make_behavior() {
   auto wanted = rules_->interests();
   // A stopped read model waits for an operator's request.
   if (!wanted.empty()) wanted.push_back({std::string(resumptions::key(rules_->name()).type())});
+  auto ignores = shards_.ignored_shards();
+  if (ignores)
+    ignores = [unread = ignores, kept = shard_of(resumptions::key(rules_->name()), log_.shard_count())](auto shard) {
+      return shard != kept && unread(shard);
+    };
   waker_.emplace(
       log_, caf::actor_cast<caf::actor>(this), wanted, bounds_.projection_rest, [this] { step(); },
-      served_->positions(), shards_.ignored_shards());
+      served_->positions(), std::move(ignores));
   shards_.start(served_, waker_->callback());
   if (pending_) pending_->follow(waker_->callback());
   return {
@@ -316,7 +322,6 @@ void projection_runner::fail(const error& why) {
           .message = message + ": " + failed_ + "; see `bv admin read-models`",
           .user_fault = stopped_at_.has_value()});
   publish();
-  if (is_served_tagged_ && waker_) waker_->again();  // it may have ignored an operator's request in another shard
   tell_level();
 }
 
@@ -375,7 +380,7 @@ bool projection_runner::is_outdated() const {
 }
 
 void projection_runner::publish_positions() {
-  shards_.publish(*served_, serving_->cursors(), serving_->shards(), failed_.empty() && !building_);
+  shards_.publish(*served_, serving_->cursors(), serving_->shards(), !building_);
 }
 
 void projection_runner::publish() {

@@ -7,14 +7,11 @@
 #include <mutex>
 #include <utility>
 
+#include "runtime/partial/event_coding.hpp"
 #include "storage/coding.hpp"
 
 namespace bv::runtime {
 namespace {
-
-error malformed_row_message() {
-  return {error_kind::internal, "bad_frame", "a message about the rows of a read model is malformed"};
-}
 
 void put_shard_list(bytes& out, const shard_list& shards) {
   storage::put_varint(out, shards.size());
@@ -58,7 +55,7 @@ class row_gathering : public std::enable_shared_from_this<row_gathering> {
       shard_list left;
       std::ranges::set_difference(group, response->shards, std::back_inserter(left));
       if (left.size() == group.size())
-        response = failure(malformed_row_message());
+        response = failure(malformed_message());
       else if (!left.empty())
         ask(left);
     }
@@ -122,7 +119,7 @@ result<row_request> decode_row_request(bytes_view message) {
     wanted.key = in.prefixed();
     if (const auto shard = in.varint(); shard > 0) wanted.shard = static_cast<std::uint16_t>(shard - 1);
   }
-  if (!in.ok) return failure(malformed_row_message());
+  if (!in.ok) return failure(malformed_message());
   return request;
 }
 
@@ -148,7 +145,7 @@ result<row_response> decode_row_response(bytes_view message) {
     row.key = in.prefixed();
     row.value = in.prefixed();
   }
-  if (!in.ok) return failure(malformed_row_message());
+  if (!in.ok) return failure(malformed_message());
   return response;
 }
 

@@ -50,7 +50,7 @@ std::string row_service_name(std::string_view model);
 /// The request for `shards` alone, without the keys of other shards.
 bytes encode_row_request(const row_request& request, const shard_list& shards);
 bytes encode_row_response(const row_response& response);
-/// Error: `bad_frame`.
+/// Error: `malformed_message`.
 result<row_request> decode_row_request(bytes_view message);
 result<row_response> decode_row_response(bytes_view message);
 

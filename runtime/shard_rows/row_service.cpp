@@ -4,6 +4,7 @@
 #include <cmath>
 #include <utility>
 
+#include "runtime/partial/event_coding.hpp"
 #include "runtime/shard_rows/gathered_view.hpp"
 #include "runtime/user_code.hpp"
 
@@ -139,7 +140,7 @@ result<row_request> decode_checked_request(bytes_view message, std::size_t shard
     request.size_bytes_max = std::min<std::uint64_t>(request.size_bytes_max, shard_calls::size_bytes_max / 4);
     return request;
   }
-  return failure(error_kind::internal, "bad_frame", "a request for rows names a shard that does not exist");
+  return failure(malformed_message());
 }
 
 }  // namespace

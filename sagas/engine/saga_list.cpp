@@ -155,6 +155,15 @@ class saga_list_projection final : public runtime::projection {
   std::string name() const override { return "saga_list"; }
   std::uint32_t revision() const override { return 2; }
   runtime::event_order order() const override { return runtime::event_order::per_entity; }
+  std::optional<runtime::per_shard_rows> per_shard() const override {
+    const auto owner_of = [](bytes_view key) {
+      return key.starts_with('r') ? runtime::owner_in_key(key, 2, "saga") : std::nullopt;
+    };
+    const auto linked_key = [](bytes_view key, bytes_view id) {
+      return key.starts_with('r') ? bytes() : row_key(key.substr(2, key.find('/', 2) - 2), id);
+    };
+    return runtime::per_shard_rows{.owner_of = owner_of, .linked_key = linked_key, .is_checked = false};
+  }
   bool tolerates_retention() const override { return true; }
   /// Most events of a saga are steps. Every read model of the node would have to pass over them.
   std::vector<runtime::event_interest> interests() const override {
@@ -257,7 +266,7 @@ class saga_index_reader {
       batch_.clear();
       auto until = prefix_;
       until.back() = '/' + 1;
-      BV_TRY(view_->scan(prefix_ + place + '\0', until, false, [&](bytes_view key, bytes_view) {
+      BV_TRY(view_->scan_first(prefix_ + place + '\0', until, false, batch_size_, [&](bytes_view key, bytes_view) {
         batch_.emplace_back(key.substr(prefix_.size()));
         return batch_.size() < batch_size_;
       }));

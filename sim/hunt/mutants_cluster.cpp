@@ -98,6 +98,8 @@ std::vector<mutant> feed_mutants() {
        "read_models_follow"},
       {"pending-page-is-empty", "A causal read model continues while a shard's page is on its way.",
        "read_models_follow"},
+      {"not-here-is-absent", "A decision takes a row that is on another node for a row that does not exist.",
+       "facts_known"},
       {"copy-dropped-too-early", "A node removes its copy as soon as the placement no longer names it.",
        "promises_kept"},
   };

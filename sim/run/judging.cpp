@@ -95,7 +95,8 @@ void runner::read_disks() {
       continue;
     }
     // The logs of a cluster were compared, so one copy of a shard stands for all. With regions it must be the primary's.
-    if (regions_ && what_.where.clustered() && node->region()->is_follower() && node.get() != &world_.first_that_belongs())
+    if (regions_ && what_.where.clustered() && node->region()->is_follower() &&
+        node.get() != &world_.first_that_belongs())
       continue;
     for (auto& one : *records)
       if (!what_.where.clustered() || read_from.try_emplace(one.shard, node.get()).first->second == node.get())
@@ -143,7 +144,9 @@ void runner::rebuild_read_models() {
     for (int attempt = 0; attempt < attempts_max && seen_.read_models.size() == first; ++attempt) {
       come_to_rest("when read models are rebuilt");
       const auto log_end = runtime::ends_of(node.actors().events());
-      read(number, [&](const auto& name, const auto& rows) { seen_.read_models.push_back({number, name, rows, {}}); });
+      read(number, [&](const auto& name, const auto& rows) {
+        seen_.read_models.push_back({number, name, rows, {}, node.shards_of(name)});
+      });
       node.rebuild_read_models();
       if (!advance_until(now() + undisturbed_max, [&] { return node.at_rest() && !node.rebuilding(); }))
         return broken("read_models_follow", node.name() + " does not finish rebuilding its read models");

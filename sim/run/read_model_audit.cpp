@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "runtime/random.hpp"
+#include "runtime/shard_rows/tagged_rows.hpp"
 #include "runtime/user_code.hpp"
 #include "sim/checkers/read_events.hpp"
 
@@ -65,7 +66,7 @@ class read_model_audit::table final : public runtime::projection_rows {
 };
 
 read_model_audit::read_model_audit(const runtime::projection& rules, const std::vector<observed_record>& records,
-                                   std::uint16_t system)
+                                   std::uint16_t system, std::uint16_t shard_count)
     : rules_(rules) {
   const auto interests = rules.interests();
   std::vector<const observed_record*> ordered;
@@ -90,6 +91,27 @@ read_model_audit::read_model_audit(const runtime::projection& rules, const std::
                          .epoch = record->epoch});
     }
   reference_ = build(in_stamp_order());
+  if (auto layout = rules.per_shard(); layout && reference_)
+    tagged_reference_ = build_tagged(*std::move(layout), shard_count);
+}
+
+result<read_model_rows> read_model_audit::build_tagged(runtime::per_shard_rows layout,
+                                                       std::uint16_t shard_count) const {
+  layout.is_checked = true;
+  table built(nullptr);
+  runtime::tagged_rows rows(built, layout, shard_count);
+  for (const auto& event : events_) {
+    rows.begin(event.shard);
+    const auto place = [&event] { return std::string(event.entity.type_and_id()); };
+    auto applied = runtime::run_user_code(place, [&] { return rules_.apply(event, rows); });
+    BV_TRY(rows.check());
+    BV_TRY(std::move(applied));
+  }
+  return std::move(built.rows);
+}
+
+std::string read_model_audit::check_shard_claim() const {
+  return tagged_reference_ ? std::string() : tagged_reference_.error().message;
 }
 
 read_model_audit::event_sequence read_model_audit::in_stamp_order() const {
@@ -158,9 +180,14 @@ std::string read_model_audit::check_order_claim(std::uint64_t seed) const {
   return {};
 }
 
-std::string read_model_audit::compare(const read_model_rows& rows) const {
+std::string read_model_audit::compare(const read_model_rows& rows, const std::vector<bool>& shards) const {
   if (!reference_) return "in stamp order " + reference_.error().message;
-  const auto key = first_differing_key(rows, *reference_);
+  if (!tagged_reference_) return check_shard_claim();
+  read_model_rows of_shards;
+  if (!shards.empty())
+    for (const auto& [key, stored] : *tagged_reference_)
+      if (const auto row = runtime::split_tag(stored); shards[row.shard]) of_shards.emplace(key, row.value);
+  const auto key = first_differing_key(rows, shards.empty() ? *reference_ : of_shards);
   if (!key) return {};
   const bool pure = build(in_stamp_order()).value_or(read_model_rows{}) == *reference_;
   return "row " + printable(*key) + " differs from a rebuild in stamp order: " +

@@ -9,6 +9,7 @@
 #include <set>
 #include <utility>
 
+#include "base/threads/remote_rows.hpp"
 #include "sagas/engine/domain.hpp"
 #include "sim/checkers/invariant.hpp"
 #include "sim/checkers/saga_book.hpp"
@@ -97,6 +98,41 @@ void runner::audit_timers(timestamp healthy_since) {
   }
 }
 
+namespace {
+
+std::string check_held_shards(sim_node& node, const std::vector<bool>& shards) {
+  for (storage::shard_id shard{0}; shard.value < shards.size(); shard = shard.next())
+    if (shards[shard.value] != node.actors().events().holds(shard))
+      return fmt::format("its table and the node's log disagree on whether shard {} is here", shard.value);
+  return {};
+}
+
+/// Reads all rows as a query does. `wait` lets time pass until its argument returns true.
+result<read_model_rows> scan_everywhere(const runtime::projection_view& view, bool reverse,
+                                        const std::function<bool(const std::function<bool()>&)>& wait) {
+  constexpr std::size_t first_rows = 3;  // so that most scans have to ask for more
+  std::shared_ptr<remote_rows> fetched;
+  while (true) {
+    {
+      read_model_rows rows;
+      bool is_ordered = true;
+      const remote_row_scope reads(fetched, false);
+      auto scanned = view.scan_first(bytes(1, '\1'), {}, reverse, first_rows, [&](bytes_view key, bytes_view value) {
+        is_ordered = is_ordered && (rows.empty() || (reverse ? key < rows.begin()->first : key > rows.rbegin()->first));
+        return rows.emplace(key, value).second;
+      });
+      if (!is_ordered) return failure(error_kind::internal, "internal", "a scan returned rows out of order");
+      if (!reads.is_pending()) return scanned.map([&] { return std::move(rows); });
+    }
+    const auto outcome = std::make_shared<std::optional<result<void>>>();
+    fetched->fetch([outcome](result<void> done) { *outcome = std::move(done); });
+    wait([&] { return outcome->has_value(); });
+    BV_TRY(outcome->value_or(failure(error_kind::timeout, "internal", "no replica responded to a scan")));
+  }
+}
+
+}  // namespace
+
 /// A follower applies its own mergeable events before the log has them, so rows that number events differ from a
 /// rebuild's. The domain's invariants and tests compare what queries return.
 bool runner::depends_on_arrival(std::string_view read_model) const {
@@ -137,13 +173,36 @@ void runner::audit_read_models() {
     const auto system = what_.where.system_of(node->number());
     for (const auto& model : models) {
       if (depends_on_arrival(model->name()) && regions_->may_have_followed(node->number())) continue;
-      const auto [audit, is_new] = audits.try_emplace({system, model->name()}, *model, records_, system);
+      const auto [audit, is_new] =
+          audits.try_emplace({system, model->name()}, *model, records_, system, what_.where.shards);
       auto problem = is_new ? audit->second.check_order_claim(what_.seed) : std::string();
+      if (problem.empty() && is_new) problem = audit->second.check_shard_claim();
+      const auto shards = node->shards_of(model->name());
+      if (problem.empty()) problem = check_held_shards(*node, shards);
       if (problem.empty() && !loses_dropped_events(model->name()))
-        problem = audit->second.compare(live->at(model->name()));
+        problem = audit->second.compare(live->at(model->name()), shards);
       if (!problem.empty()) breached(breach::read_models_follow, node->name() + " " + model->name() + ": " + problem);
     }
   }
+  // Last, because time passes. Queries must see the same rows, wherever those are.
+  const auto record_count = records_.size();
+  for (const auto& node : world_.nodes())
+    for (const auto& model : models) {
+      const auto audit = audits.find({what_.where.system_of(node->number()), model->name()});
+      if (audit == audits.end() || !node->serving() || !world_.belongs(*node) || loses_dropped_events(model->name()))
+        continue;
+      const auto view = node->actors().projection_of(model->name());
+      if (!view->is_partial()) continue;
+      const auto rows = scan_everywhere(*view, node->number() % 2 == 1, [this](const std::function<bool()>& done) {
+        return advance_until(now() + std::chrono::minutes{1}, done);
+      });
+      if (records_.size() != record_count) return;
+      const auto problem =
+          rows ? audit->second.compare(*rows, std::vector(what_.where.shards, true)) : describe(rows.error());
+      if (!problem.empty())
+        breached(breach::read_models_follow,
+                 node->name() + " " + model->name() + ", with other nodes' rows: " + problem);
+    }
 }
 
 void runner::roll_back(std::uint16_t system, const backup_image& backup, timestamp begun) {

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "base/threads/remote_rows.hpp"
 #include "sim/plan/code_services.hpp"
 #include "sim/plan/primary_service.hpp"
 #include "sim/plan/scenario/services.hpp"
@@ -86,12 +87,19 @@ struct sim_node::process {
     bool read = false;  ///< from its socket
   };
 
+  struct open_query {
+    timestamp began;
+    std::shared_ptr<remote_rows> rows = {};
+    result<void> fetched = {};  ///< `rows_pending` while the rows are on their way
+  };
+
   struct written_batch {
     storage::shard_id shard;
     storage::event_offset last_offset;
   };
 
   const std::shared_ptr<const bool> alive = std::make_shared<const bool>(true);
+  std::map<std::string, std::shared_ptr<open_query>> open_queries;  ///< by name, tenant and parameters
   virtual_timer later;
   sagas::application hosted;
   storage::store store;

@@ -178,13 +178,6 @@ std::vector<const schema::query_contract*> sim_node::queries() const {
   return all;
 }
 
-result<bytes> sim_node::answer(std::string_view query, bytes_view parameters, const runtime::caller& from,
-                               std::string_view tenant) const {
-  for (const auto& one : process_->queries())
-    if (one->contract().name() == query) return one->answer(parameters, {from, node_time().now()}, tenant);
-  return failure(error_kind::not_found, "unknown_query", "there is no query '" + std::string(query) + "'");
-}
-
 timestamp sim_node::next_timer(timestamp after, timestamp limit) const {
   if (!process_) return limit;
   limit = std::min(limit, clock_.timer_after(after).value_or(limit));

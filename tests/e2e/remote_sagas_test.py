@@ -229,6 +229,20 @@ class remote_sagas_test(unittest.TestCase):
         self.post("/api/sagas/payment-p1/redrive", user="boss")
         self.run_with("payment-p1", status="compensated")
 
+    def test_a_per_shard_read_model_stops_at_a_row_of_another_entity(self) -> None:
+        manifest = json.loads((self.folder / "manifest.json").read_text())
+        manifest["views"][0]["perShard"] = True
+        (self.folder / "manifest.json").write_text(json.dumps(manifest))
+        self.node.start()
+        for purse, amount in (("a", 5), ("b", 7), ("a", 1)):
+            self.deposit(purse, amount)
+            self.assertTrue(self.get("/api/totals").ok)
+        self.assertEqual(self.totals(), [("b", 7), ("a", 6)])
+        for parcel in ("p1", "p2", "p3"):
+            self.order(parcel, "a", 1)
+        self.assertEqual(self.get("/api/totals").json["code"], "view_stopped")
+        self.assertIn("row_of_other_shard", self.read_model()["error"])
+
     def test_a_hanging_handler_delays_only_its_own_read_model(self) -> None:
         suspend(self.handler.process.pid)
         self.node.start()

@@ -82,6 +82,9 @@ class chat_world final : private runtime::facts {
   std::vector<queries::bv_chat_my_room> rooms_of(const std::string& user_id) const {
     return ask<queries::bv_chat_my_rooms>(queries::list_bv_chat_rooms{}, user_id).items;
   }
+  result<queries::bv_chat_picture> reported_picture(const std::string& report_id) const {
+    return pictures.ask<queries::bv_chat_picture>(queries::get_bv_chat_report_picture{report_id}, {.known = this});
+  }
   std::size_t state_size_bytes() const { return room_type_->encode(*entities_.at("default/bv_room/tea").state).size(); }
 
  private:

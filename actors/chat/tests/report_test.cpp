@@ -23,13 +23,13 @@ TEST_CASE("reports: the message stays as it was reported until staff close the r
   CHECK(item.author == "ada");
   CHECK(item.deleted);
   CHECK(item.room_name == "");
-  const queries::get_bv_chat_report_picture picture{"r1"};
-  CHECK(world.pictures.ask<queries::bv_chat_picture>(picture).value().media_type == "image/png");
+  CHECK(world.reported_picture("r1").value().media_type == "image/png");
+  CHECK_FALSE(world.pictures.ask<queries::bv_chat_picture>(queries::get_bv_chat_picture{"tea", "m1"}).has_value());
 
   CHECK(world.send_report("sam", "r2", report::close{}) == "report_unknown");
   CHECK(world.send_report("sam", "r1", report::close{}) == "ok");
   CHECK(open_reports(world).empty());
-  CHECK(world.pictures.ask<queries::bv_chat_picture>(picture).error().code == "picture_unknown");
+  CHECK(world.reported_picture("r1").error().code == "picture_unknown");
 }
 
 TEST_CASE("reports: only a reader of the room can report, once for each message and 50 at a time") {

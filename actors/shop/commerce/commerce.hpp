@@ -15,6 +15,7 @@ std::unique_ptr<runtime::projection> make_stock_view();
 std::unique_ptr<runtime::projection> make_product_search();
 std::unique_ptr<runtime::projection> make_offers();
 std::unique_ptr<runtime::projection> make_orders_by_customer();
+std::unique_ptr<runtime::projection> make_order_guests();
 std::unique_ptr<runtime::projection> make_payments_by_customer();
 
 }  // namespace bv::commerce

@@ -17,6 +17,7 @@ bv::domain domain() {
           .view(make_orders_by_customer(), {make_my_orders, make_list_orders, make_picking_list, make_list_invoices,
                                             make_print_invoice, make_my_invoice, make_sales_report, make_running_out,
                                             make_tax_by_rate, make_orders_as_csv, make_invoices_as_csv})
+          .view(make_order_guests(), {})
           .view(make_offers(), {make_list_promotions, make_list_sales})
           .view(make_payments_by_customer(), {make_my_payments, make_list_transfers_to_repay})
           .saga(commerce_sagas::definitions())

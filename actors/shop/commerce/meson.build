@@ -32,7 +32,7 @@ sources = files(
   'views/orders_by_customer.cpp', 'views/payments_by_customer.cpp', 'views/product_search.cpp', 'views/sales.cpp',
   'views/stock_view.cpp', 'views/sale_index.cpp', 'views/search_terms.cpp',
 )
-sources += files('rules/pricing/kept_goods.cpp', 'rules/pricing/regions.cpp', 'views/book_export.cpp', 'views/tax_settings.cpp')
+sources += files('rules/pricing/kept_goods.cpp', 'rules/pricing/regions.cpp', 'views/book_export.cpp', 'views/order_guests.cpp', 'views/tax_settings.cpp')
 sources += custom_target('iso-regions', output: 'iso_regions.cpp',
   input: ['rules/pricing/embed_regions.py', dependency('iso-codes').get_variable('prefix') / 'share/iso-codes/json/iso_3166-2.json'],
   command: [find_program('python3'), '@INPUT@', '@OUTPUT@'])
@@ -53,7 +53,8 @@ scenarios = files('scenarios/cancel_while_paying.toml', 'scenarios/cart_expiry.t
   'scenarios/cluster_storm.toml', 'scenarios/crash_at_every_write.toml', 'scenarios/crowded_cart.toml', 'scenarios/disk_full.toml',
   'scenarios/duplicate_submissions.toml', 'scenarios/flash_sale.toml', 'scenarios/fresh_products.toml', 'scenarios/happy_path.toml',
   'scenarios/impatient_crowd.toml', 'scenarios/late_sale.toml', 'scenarios/leader_crashes.toml', 'scenarios/members_change.toml',
-  'scenarios/memory_budget.toml', 'scenarios/partial_growth.toml', 'scenarios/partial_storm.toml',
+  'scenarios/memory_budget.toml', 'scenarios/partial_growth.toml', 'scenarios/partial_lookups.toml',
+  'scenarios/partial_storm.toml',
   'scenarios/mistake_config.toml', 'scenarios/mistake_old_directory.toml', 'scenarios/mistake_lost_quorum.toml',
   'scenarios/mistake_files.toml', 'scenarios/mistake_clock.toml', 'scenarios/mistake_clock_alone.toml',
   'scenarios/mistake_second_copy.toml', 'scenarios/mistake_storm.toml', 'scenarios/replicas_change.toml',

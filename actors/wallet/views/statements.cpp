@@ -63,6 +63,10 @@ class statements_projection final : public runtime::projection {
   std::string name() const override { return "statements"; }
   std::uint32_t revision() const override { return 2; }
   runtime::event_order order() const override { return runtime::event_order::per_entity; }
+  std::optional<runtime::per_shard_rows> per_shard() const override {
+    const auto owner_of = [](bytes_view key) { return runtime::owner_in_key(key, 2, "account"); };
+    return runtime::per_shard_rows{.owner_of = owner_of, .is_checked = false};
+  }
   std::vector<runtime::event_interest> interests() const override {
     return {runtime::interest_in<account::contract, account::opened, account::sent, account::received>()};
   }

@@ -3,6 +3,7 @@ test('scale placement_test', python, args: files('placement_test.py'), suite: ['
   env: e2e_environment, timeout: 1200)
 test('e2e scale small_disks_test', python, args: files('small_disks_test.py'), suite: ['e2e', 'rounds', 'bare'], timeout: 900, kwargs: e2e_test)
 if has_all_apps
+  test('e2e scale rows_test', python, args: files('rows_test.py'), suite: 'e2e', timeout: 600, kwargs: e2e_test)
   tests_root = meson.project_source_root() / 'tests'
   growth_path = [tests_root / 'e2e', tests_root / 'brokers', tests_root / 'brokers/kafka', tests_root / 'trade/webhooks']
   test('e2e scale growth_test', python, args: files('growth_test.py'), suite: ['e2e', 'rounds'], depends: bv, timeout: 1200,

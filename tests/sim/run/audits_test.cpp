@@ -1,4 +1,5 @@
 // covers: sim/run/runner_audits.cpp, sim/run/read_model_audit.cpp, sim/run/timer_audit.cpp
+// covers: sim/world/rows/sim_node_rows.cpp
 #include <stdexcept>
 
 #include "actors/shop/commerce/contracts/inventory.hpp"
@@ -14,10 +15,14 @@ using row_update = std::function<void(const runtime::logged_event&, runtime::pro
 
 class probe_model final : public runtime::projection {
  public:
-  probe_model(event_order order, row_update update) : order_(order), update_(std::move(update)) {}
+  probe_model(event_order order, row_update update, bool per_shard = false)
+      : order_(order), update_(std::move(update)), per_shard_(per_shard) {}
   std::string name() const override { return "probe"; }
   std::uint32_t revision() const override { return 1; }
   event_order order() const override { return order_; }
+  std::optional<runtime::per_shard_rows> per_shard() const override {
+    return per_shard_ ? std::optional(runtime::per_shard_rows{.is_checked = false}) : std::nullopt;
+  }
   std::vector<runtime::event_interest> interests() const override { return {{"cart"}, {"order"}}; }
   result<void> apply(const runtime::logged_event& event, runtime::projection_rows& rows) const override {
     update_(event, rows);
@@ -27,6 +32,7 @@ class probe_model final : public runtime::projection {
  private:
   const event_order order_;
   const row_update update_;
+  const bool per_shard_;
 };
 
 plan purchase_with_model(event_order order, row_update update) {
@@ -50,6 +56,14 @@ TEST_CASE("audit: a false claim of per-entity order is found even where the node
   auto what = purchase_with_model(event_order::per_entity, append_entity);
   what.where.shards = 1;
   CHECK(violates(run_plan_here(what), "read_models_follow", "row all differs (used by events of cart/ada, order/o1)"));
+}
+
+TEST_CASE("audit: a false claim to be per shard is found on a node that stores all shards") {
+  auto what = one_purchase();
+  what.where.shards = 16;
+  what.hosted =
+      hosted_with(domain("probes").view(std::make_unique<probe_model>(event_order::causal, append_entity, true)));
+  CHECK(violates(run_plan_here(what), "read_models_follow", "uses the row 'all', which belongs to shard"));
 }
 
 TEST_CASE("audit: shuffles keep each entity's order") {

@@ -30,6 +30,11 @@ export interface ViewRules<RowName extends keyof Structs> {
   revision: number;
   /** "entity" if the order of events between entities does not matter. Default: causal. */
   order?: "causal" | "entity";
+  /**
+   * Only the replicas of a shard store the rows of its events, so an event may use only the rows of its own entity.
+   * Instead of `true`, name the entities' type if each key starts with their ID.
+   */
+  perShard?: boolean | string;
   /** The functions remove an entity's rows on its deleting event, and do not need its earlier events. */
   handlesDeletion?: boolean;
   /** Pure functions: each may be called several times for one event. */

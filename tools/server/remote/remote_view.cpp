@@ -18,6 +18,7 @@
 
 #include "base/hash.hpp"
 #include "protocols/edge/json_text.hpp"
+#include "runtime/shard_rows/scripted_keys.hpp"
 #include "tools/server/remote/handler_link.hpp"
 #include "tools/server/remote/view_query.hpp"
 
@@ -36,6 +37,7 @@ struct view_parts {
   std::uint32_t declared_revision = 0, revision = 0;
   runtime::event_order order = runtime::event_order::causal;
   bool handles_deletion = false;
+  std::optional<runtime::per_shard_rows> per_shard;
   handler_context context;
   const schema::struct_type* row = nullptr;
   std::vector<runtime::event_interest> interests;
@@ -259,6 +261,7 @@ class remote_projection final : public runtime::projection {
   std::uint32_t revision() const override { return view_->revision; }
   std::vector<runtime::event_interest> interests() const override { return view_->interests; }
   runtime::event_order order() const override { return view_->order; }
+  std::optional<runtime::per_shard_rows> per_shard() const override { return view_->per_shard; }
   bool handles_deletion() const override { return view_->handles_deletion; }
   bool is_remote() const override { return !view_->context.is_synchronous; }
 
@@ -279,6 +282,16 @@ class remote_projection final : public runtime::projection {
  private:
   const std::shared_ptr<const view_parts> view_;
 };
+
+std::optional<runtime::per_shard_rows> read_view_placement(const json_value& placement,
+                                                           const std::vector<std::string>& events) {
+  if (!placement.is(schema::json_node::type::text))
+    return placement.flag() ? std::optional(runtime::per_shard_rows{}) : std::nullopt;
+  const std::string type(placement.text()), prefix = type + ".";
+  if (!std::ranges::all_of(events, [&](const std::string& name) { return name.starts_with(prefix); }))
+    placement.reject("must be true, or the type of all events in `on` if each key starts with its ID");
+  return runtime::keyed_by_first_part(type);
+}
 
 void link_view(view_parts& view, const json_value& declaration) {
   const auto& known = *view.context.known;
@@ -301,7 +314,7 @@ void link_view(view_parts& view, const json_value& declaration) {
 
 remote_view make_remote_view(const json_value& declaration, const handler_context& context) {
   constexpr std::int64_t revision_max = 1'000'000;
-  declaration.allow_only({"name", "revision", "row", "order", "handlesDeletion", "on", "queries"});
+  declaration.allow_only({"name", "revision", "row", "order", "perShard", "handlesDeletion", "on", "queries"});
   const auto view = std::make_shared<view_parts>();
   view->name = definition_name(declaration["name"], "_");
   const auto has_name = [&](const domain_view& other) { return other.rules->name() == view->name; };
@@ -318,8 +331,10 @@ remote_view make_remote_view(const json_value& declaration, const handler_contex
   auto events = declaration["on"].texts();
   if (events.empty()) declaration["on"].reject("must name at least one event");
   std::ranges::sort(events);
+  view->per_shard = read_view_placement(declaration["perShard"], events);
   auto fingerprint = std::to_string(view->declared_revision);
   for (const auto& name : events) fingerprint.append(" ").append(name);
+  if (view->per_shard) fingerprint.append(" ").append(declaration["perShard"].json());
   view->revision = static_cast<std::uint32_t>(hash64(fingerprint));
 
   remote_view made{{std::make_shared<const remote_projection>(view), {}},

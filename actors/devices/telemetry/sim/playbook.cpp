@@ -115,37 +115,48 @@ class sensors final : public sim::workload {
   }
 
   void rebuild() {
-    check_nodes();
-    for (const auto& node : env_.in.nodes())
-      if (env_.in.belongs(*node)) node->rebuild_read_models();
-    when_at_rest([this] {
-      check_nodes();
-      done_ = true;
+    check_nodes([this] {
+      for (const auto& node : env_.in.nodes())
+        if (env_.in.belongs(*node)) node->rebuild_read_models();
+      when_at_rest([this] { check_nodes([this] { done_ = true; }); });
     });
   }
 
-  void check_nodes() {
+  /// Runs again while a node is waiting for the rows of another.
+  void check_nodes(const std::function<void()>& then) {
+    if (responses_.empty()) checked_at_ms_ = to_ms(env_.in.time().now());
+    std::vector<std::string> problems;
+    bool is_pending = false;
     for (const auto& node : env_.in.nodes())
       for (const auto& [device, history] : devices_)
-        if (const auto checked = env_.in.belongs(*node) ? check(*node, device, history) : result<void>{}; !checked)
-          env_.breach(points_invariant, node->name() + ", device " + device + ": " + checked.error().message);
+        if (const auto checked = env_.in.belongs(*node) ? check(*node, device, history) : result<void>{}; !checked) {
+          is_pending = is_pending || checked.error().code == "rows_pending";
+          problems.push_back(node->name() + ", device " + device + ": " + checked.error().message);
+        }
+    if (is_pending) return env_.in.time().after(100ms, [this, then] { check_nodes(then); });
+    for (const auto& problem : problems) env_.breach(points_invariant, problem);
+    responses_.clear();
+    then();
   }
 
   template <class Response, class Query>
-  static result<Response> query(const sim::sim_node& node, const Query& parameters) {
-    BV_ASSIGN(const auto encoded,
-              node.answer(contract_of(parameters).name(), encode(parameters), {}, entity_key::default_tenant));
+  result<Response> query(const sim::sim_node& node, const Query& parameters) {
+    const auto& name = contract_of(parameters).name();
+    auto& known = responses_[node.name() + name + encode(parameters)];
+    if (!known || (!*known && known->error().code == "rows_pending"))
+      known = node.answer(name, encode(parameters), {}, entity_key::default_tenant);
+    BV_ASSIGN(const auto encoded, *known);
     Response response;
     BV_TRY(decode(encoded, response));
     return response;
   }
 
   [[nodiscard]] result<void> check(const sim::sim_node& node, const std::string& device,
-                                   const device_history& history) const {
+                                   const device_history& history) {
     const auto violation = [](std::string what) { return failure(error_kind::internal, "internal", std::move(what)); };
     if (history.acknowledged.empty()) return {};
     const auto from = from_ms(floor_to(began_ms_ - late_ms_max, hour_ms)),
-               until = from_ms(ceil_to(to_ms(env_.in.time().now()), hour_ms));
+               until = from_ms(ceil_to(checked_at_ms_, hour_ms));
     const std::string name(series_of_sensor);
     BV_ASSIGN(const auto points,
               query<series::series_points>(node, series::read_series_points{device, name, from, until, 100'000}));
@@ -177,7 +188,8 @@ class sensors final : public sim::workload {
   runtime::random_source random_;
   std::map<std::string, device_history> devices_;
   std::map<std::pair<std::uint16_t, std::uint64_t>, node_writer> writers_;  ///< by node and process
-  std::int64_t began_ms_ = 0;
+  std::map<std::string, std::optional<result<bytes>>> responses_;           ///< of the current check, by node and query
+  std::int64_t began_ms_ = 0, checked_at_ms_ = 0;
   bool done_ = false;
 };
 

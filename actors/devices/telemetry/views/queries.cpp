@@ -1,8 +1,15 @@
+// A query of one partition makes many reads. If the partition is on another node, the whole part runs there: the key of
+// a computed row names the partition and carries the query.
+
 #include <algorithm>
 #include <bitvelocity/toolkit/calendar.hpp>
+#include <bitvelocity/toolkit/contract.hpp>
 #include <bitvelocity/toolkit/projection.hpp>
 #include <bitvelocity/toolkit/rules.hpp>
+#include <charconv>
+#include <map>
 #include <set>
+#include <variant>
 
 #include "actors/devices/telemetry/contracts/series.hpp"
 #include "actors/devices/telemetry/telemetry.hpp"
@@ -70,73 +77,63 @@ result<std::vector<series::device_last_seen>> last_seen_of(std::span<const devic
   return found;
 }
 
-result<series::last_seen_list> list_last_seen(const series::list_last_seen& query, const asking& from,
-                                              std::string_view tenant, const projection_view& view) {
-  std::map<unsigned, std::vector<std::string>> by_partition;
-  for (const auto& device : std::set(query.devices.begin(), query.devices.end())) {
-    BV_TRY(check_reader(from, device));
-    if (entity_key::make(tenant, partition_type, device)) by_partition[partition_of(device)].push_back(device);
-  }
+// The parts. Each reads one partition, for a caller that has been authorized.
+
+struct partition_scope {
+  const projection_view& view;
+  std::string_view tenant;
+  unsigned partition = 0;
+  timestamp now;
+};
+
+result<series::last_seen_list> read_partition(const series::list_last_seen& query, const partition_scope& scope) {
   series::last_seen_list list;
-  for (const auto& [partition, devices] : by_partition) {
-    BV_ASSIGN(const auto found,
-              read_devices<std::vector<series::device_last_seen>>(view, tenant, devices, {}, last_seen_of));
-    list.items.insert(list.items.end(), found.begin(), found.end());
-  }
-  std::ranges::sort(list.items, {}, &series::device_last_seen::device);
+  BV_ASSIGN(list.items, read_devices<std::vector<series::device_last_seen>>(scope.view, scope.tenant, query.devices, {},
+                                                                            last_seen_of));
   return list;
 }
 
-/// Merges the first devices of each partition, in the order of their keys.
-result<series::telemetry_devices_page> list_devices(const series::list_telemetry_devices& query, const asking& from,
-                                                    std::string_view tenant, const projection_view& view) {
-  if (!from.principal.empty() && !from.has_scope("telemetry:read:any"))
-    return failure(error_kind::forbidden, "not_owner", "listing devices requires the scope telemetry:read:any");
-  std::map<std::string, std::uint32_t> series_counts;  // by "DEVICE/"
-  for (unsigned partition = 0; partition < partition_count; ++partition) {
-    const row_keys keys(partition_key(tenant, partition));
-    auto prefix = keys.series({}, {});
-    prefix.pop_back();
-    const auto first = query.cursor ? keys.series(*query.cursor, "\xff") : prefix;
-    BV_TRY(view.scan(first, prefix + '\xff', false, [&](bytes_view key, bytes_view) {
-      key.remove_prefix(prefix.size());
-      const std::string device(key.substr(0, key.find('/') + 1));
-      ++series_counts[device];
-      if (series_counts.size() > query.limit + 1) series_counts.erase(std::prev(series_counts.end()));
-      return series_counts.contains(device);
-    }));
-  }
+/// One device more than a page, in the order of their keys.
+result<series::telemetry_devices_page> read_partition(const series::list_telemetry_devices& query,
+                                                      const partition_scope& scope) {
+  const row_keys keys(partition_key(scope.tenant, scope.partition));
+  auto prefix = keys.series({}, {});
+  prefix.pop_back();
+  const auto first = query.cursor ? keys.series(*query.cursor, "\xff") : prefix;
   series::telemetry_devices_page page;
-  for (const auto& [device, count] : series_counts)
-    if (page.items.size() < query.limit)
-      page.items.push_back({device.substr(0, device.size() - 1), count});
-    else
-      page.next_cursor = page.items.back().id;
+  BV_TRY(scope.view.scan(first, prefix + '\xff', false, [&](bytes_view key, bytes_view) {
+    key.remove_prefix(prefix.size());
+    const auto device = key.substr(0, key.find('/'));
+    if (page.items.empty() || page.items.back().id != device) {
+      if (page.items.size() > query.limit) return false;
+      page.items.push_back({std::string(device), 0});
+    }
+    ++page.items.back().series;
+    return true;
+  }));
   return page;
 }
 
-result<series::device_series_list> list_series(const series::list_device_series& query, const asking& from,
-                                               std::string_view tenant, const projection_view& view) {
+result<series::device_series_list> read_partition(const series::list_device_series& query,
+                                                  const partition_scope& scope) {
   using response = series::device_series_list;
-  BV_TRY(check_reader(from, query.device));
-  return read_device<response>(view, tenant, query.device, {}, [](const device_reader& reader) -> result<response> {
-    response list;
-    BV_ASSIGN(const auto all, reader.all_series());
-    for (const auto& one : all) {
-      BV_ASSIGN(const auto latest, reader.latest(one));
-      list.items.push_back({.name = one.name});
-      if (latest) list.items.back().latest = series::telemetry_point{from_ms(latest->at_ms), latest->value};
-    }
-    return list;
-  });
+  return read_device<response>(
+      scope.view, scope.tenant, query.device, {}, [](const device_reader& reader) -> result<response> {
+        response list;
+        BV_ASSIGN(const auto all, reader.all_series());
+        for (const auto& one : all) {
+          BV_ASSIGN(const auto latest, reader.latest(one));
+          list.items.push_back({.name = one.name});
+          if (latest) list.items.back().latest = series::telemetry_point{from_ms(latest->at_ms), latest->value};
+        }
+        return list;
+      });
 }
 
-result<series::series_points> read_points(const series::read_series_points& query, const asking& from,
-                                          std::string_view tenant, const projection_view& view) {
+result<series::series_points> read_partition(const series::read_series_points& query, const partition_scope& scope) {
   using response = series::series_points;
-  BV_TRY(check_reader(from, query.device));
-  BV_ASSIGN(const auto range, range_of(query.from, query.until, from.now));
-  return read_device<response>(view, tenant, query.device, query.series,
+  BV_ASSIGN(const auto range, range_of(query.from, query.until, scope.now));
+  return read_device<response>(scope.view, scope.tenant, query.device, query.series,
                                [&](const device_reader& reader) -> result<response> {
                                  BV_ASSIGN(const auto wanted, reader.find_series(query.series));
                                  BV_ASSIGN(const auto points, reader.points(wanted, range, query.limit + 1));
@@ -150,18 +147,16 @@ result<series::series_points> read_points(const series::read_series_points& quer
                                });
 }
 
-result<series::series_buckets> read_chart(const series::read_series_buckets& query, const asking& from,
-                                          std::string_view tenant, const projection_view& view) {
+result<series::series_buckets> read_partition(const series::read_series_buckets& query, const partition_scope& scope) {
   using response = series::series_buckets;
-  BV_TRY(check_reader(from, query.device));
-  BV_ASSIGN(const auto range, range_of(query.from, query.until, from.now));
+  BV_ASSIGN(const auto range, range_of(query.from, query.until, scope.now));
   if (query.time_zone && !common::is_time_zone(*query.time_zone))
     return common::malformed("time_zone_unknown", "expected a name of the IANA database, such as Europe/Berlin",
                              "timeZone");
   const auto step = query.step ? *query.step : step_for(range, query.max_buckets);
   BV_ASSIGN(const auto boundaries, step_boundaries(range, step, query.time_zone.value_or("UTC")));
   return read_device<response>(
-      view, tenant, query.device, query.series, [&](const device_reader& reader) -> result<response> {
+      scope.view, scope.tenant, query.device, query.series, [&](const device_reader& reader) -> result<response> {
         BV_ASSIGN(const auto wanted, reader.find_series(query.series));
         BV_ASSIGN(const auto buckets, read_buckets(reader, wanted, range, boundaries));
         response chart{.step = step};
@@ -172,13 +167,12 @@ result<series::series_buckets> read_chart(const series::read_series_buckets& que
       });
 }
 
-result<series::rejected_points_list> list_rejections(const series::list_rejected_points& query, const asking& from,
-                                                     std::string_view tenant, const projection_view& view) {
-  BV_TRY(check_reader(from, query.device));
-  const auto prefix = row_keys(partition_key(tenant, partition_of(query.device))).rejection(query.device, {});
+result<series::rejected_points_list> read_partition(const series::list_rejected_points& query,
+                                                    const partition_scope& scope) {
+  const auto prefix = row_keys(partition_key(scope.tenant, scope.partition)).rejection(query.device, {});
   series::rejected_points_list list;
   result<void> decoded;
-  BV_TRY(view.scan(prefix, prefix + '\xff', false, [&](bytes_view, bytes_view row) {
+  BV_TRY(scope.view.scan(prefix, prefix + '\xff', false, [&](bytes_view, bytes_view row) {
     partition::rejected_points total;
     decoded = decode(row, total);
     list.total += total.count;
@@ -187,6 +181,101 @@ result<series::rejected_points_list> list_rejections(const series::list_rejected
   }));
   BV_TRY(std::move(decoded));
   return list;
+}
+
+/// The index of a query is stored in keys that nodes exchange, so new ones go last.
+using partition_query =
+    std::variant<series::list_last_seen, series::list_telemetry_devices, series::list_device_series,
+                 series::read_series_points, series::read_series_buckets, series::list_rejected_points>;
+
+/// q TENANT / PARTITION / INDEX TIME QUERY
+template <class Query>
+bytes partition_query_key(const Query& query, const partition_scope& scope) {
+  bytes key(runtime::computed_key_prefix);
+  key.append("q").append(scope.tenant).append("/").append(std::to_string(scope.partition)).append("/");
+  storage::put_varint(key, schema::ordinal_of<partition_query, Query>());
+  storage::put_fixed(key, scope.now.ns);
+  return key.append(encode(query));
+}
+
+template <std::size_t Index = 0>
+result<bytes> read_partition_encoded(std::uint64_t index, bytes_view parameters, const partition_scope& scope) {
+  if constexpr (Index == std::variant_size_v<partition_query>) {
+    return failure(error_kind::unavailable, "cluster_upgrading", "a node of an earlier version cannot run this query");
+  } else {
+    if (index != Index) return read_partition_encoded<Index + 1>(index, parameters, scope);
+    std::variant_alternative_t<Index, partition_query> query;
+    BV_TRY(decode(parameters, query));
+    return read_partition(query, scope).map([](const auto& response) { return encode(response); });
+  }
+}
+
+template <class Query>
+auto read_anywhere(const Query& query, const partition_scope& scope) -> decltype(read_partition(query, scope)) {
+  if (!scope.view.is_partial()) return read_partition(query, scope);
+  BV_ASSIGN(const auto encoded, scope.view.get(partition_query_key(query, scope)));
+  typename decltype(read_partition(query, scope))::value_type response;
+  BV_TRY(decode(encoded.value_or(bytes()), response));
+  return response;
+}
+
+template <class Query>
+auto query_device(const Query& query, const asking& from, std::string_view tenant, const projection_view& view)
+    -> decltype(read_partition(query, std::declval<const partition_scope&>())) {
+  BV_TRY(check_reader(from, query.device));
+  return read_anywhere(query, {view, tenant, partition_of(query.device), from.now});
+}
+
+result<series::last_seen_list> list_last_seen(const series::list_last_seen& query, const asking& from,
+                                              std::string_view tenant, const projection_view& view) {
+  std::map<unsigned, series::list_last_seen> by_partition;
+  for (const auto& device : std::set(query.devices.begin(), query.devices.end())) {
+    BV_TRY(check_reader(from, device));
+    if (entity_key::make(tenant, partition_type, device)) by_partition[partition_of(device)].devices.push_back(device);
+  }
+  if (view.is_partial())
+    for (const auto& part : by_partition) view.expect(partition_query_key(part.second, {view, tenant, part.first, {}}));
+  series::last_seen_list list;
+  for (const auto& [partition, part] : by_partition) {
+    BV_ASSIGN(const auto found, read_anywhere(part, {view, tenant, partition, {}}));
+    list.items.insert(list.items.end(), found.items.begin(), found.items.end());
+  }
+  std::ranges::sort(list.items, {}, &series::device_last_seen::device);
+  return list;
+}
+
+/// Merges the first devices of each partition, in the order of their keys.
+result<series::telemetry_devices_page> list_devices(const series::list_telemetry_devices& query, const asking& from,
+                                                    std::string_view tenant, const projection_view& view) {
+  if (!from.principal.empty() && !from.has_scope("telemetry:read:any"))
+    return failure(error_kind::forbidden, "not_owner", "listing devices requires the scope telemetry:read:any");
+  std::map<std::string, std::uint32_t> series_counts;  // by "DEVICE/"
+  // A partition rarely has more than its share of a page, so it is asked for a part of one at a time.
+  auto first_part = query;
+  first_part.limit = query.limit / (partition_count / 2) + 2;
+  for (unsigned partition = 0; view.is_partial() && partition < partition_count; ++partition)
+    view.expect(partition_query_key(first_part, {view, tenant, partition, {}}));
+  std::vector<std::pair<unsigned, std::string>> continued;  // with their last device
+  const auto add = [&](const series::list_telemetry_devices& part, unsigned partition) -> result<void> {
+    BV_ASSIGN(const auto found, read_anywhere(part, {view, tenant, partition, {}}));
+    for (const auto& device : found.items) series_counts.emplace(device.id + '/', device.series);
+    while (series_counts.size() > query.limit + 1) series_counts.erase(std::prev(series_counts.end()));
+    if (found.items.size() > part.limit) continued.emplace_back(partition, found.items.back().id);
+    return {};
+  };
+  for (unsigned partition = 0; partition < partition_count; ++partition) BV_TRY(add(first_part, partition));
+  for (const auto& [partition, last] : std::exchange(continued, {})) {
+    auto rest = query;
+    rest.cursor = last;
+    if (series_counts.contains(last + '/')) BV_TRY(add(rest, partition));
+  }
+  series::telemetry_devices_page page;
+  for (const auto& [device, count] : series_counts)
+    if (page.items.size() < query.limit)
+      page.items.push_back({device.substr(0, device.size() - 1), count});
+    else
+      page.next_cursor = page.items.back().id;
+  return page;
 }
 
 template <class Query, class Response>
@@ -199,9 +288,20 @@ make_query query_from(result<Response> (*answer)(const Query&, const asking&, st
 
 }  // namespace
 
+result<bytes> run_partition_query(bytes_view key, const runtime::projection_view& view) {
+  const auto tenant_end = key.find('/'), partition_end = key.find('/', tenant_end + 1);
+  unsigned partition = 0;
+  std::from_chars(key.data() + tenant_end + 1, key.data() + partition_end, partition);
+  storage::decoder in(key.substr(partition_end + 1));
+  const auto index = in.varint();
+  const timestamp now{in.fixed<std::int64_t>()};
+  return read_partition_encoded(index, in.rest, {view, key.substr(1, tenant_end - 1), partition, now});
+}
+
 std::vector<make_query> series_queries() {
-  return {query_from(list_series), query_from(list_last_seen),  query_from(read_points),
-          query_from(read_chart),  query_from(list_rejections), query_from(list_devices)};
+  return {query_from(query_device<series::list_device_series>),   query_from(list_last_seen),
+          query_from(query_device<series::read_series_points>),   query_from(query_device<series::read_series_buckets>),
+          query_from(query_device<series::list_rejected_points>), query_from(list_devices)};
 }
 
 }  // namespace bv::telemetry

@@ -194,6 +194,10 @@ class series_store final : public runtime::projection {
   std::uint32_t revision() const override { return 1; }
   std::vector<runtime::event_interest> interests() const override { return {{std::string(partition_type)}}; }
   runtime::event_order order() const override { return runtime::event_order::per_entity; }
+  std::optional<runtime::per_shard_rows> per_shard() const override {
+    const auto owner_of = [](bytes_view key) { return runtime::owner_in_key(key, 1, partition_type); };
+    return runtime::per_shard_rows{.owner_of = owner_of, .compute = run_partition_query, .is_checked = false};
+  }
   bool tolerates_retention() const override { return true; }
   // Readers compare the partition's row with its blocks, and the cache is not updated atomically.
   bool caches_rows() const override { return false; }

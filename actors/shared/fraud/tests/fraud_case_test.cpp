@@ -25,8 +25,7 @@ TEST_CASE("fraud case: a review is decided once, and not by its payer or payee")
   waiting_case fixture;
   fixture.by("ada").when(approve{}).rejected("fraud_case_yours", error_kind::forbidden);
   fixture.by("bob").when(approve{}).rejected("fraud_case_yours", error_kind::forbidden);
-  fixture.facts().put("orders_by_customer", common::row_key(commerce::order_table::guests, {"default", "sam", "ada"}),
-                      "ada");
+  fixture.facts().put(std::string(commerce::guests_view_name), commerce::guest_key("default", "sam", "ada"), "ada");
   fixture.by("sam").when(approve{}).rejected("fraud_case_yours", error_kind::forbidden);  // ordered as the guest ada
   fixture.by("mia").when(approve{}).then({closed{status::approved, true, "mia", due}});
   fixture.when(approve{}).without_effect();

@@ -47,6 +47,11 @@ std::vector<kind> kinds_of(const entry& ours, const entry& theirs) {
   return found;
 }
 
+std::string payment_of_entry(const common::index_entry& stored) {
+  entry theirs;
+  return !stored.place.starts_with(top_up_prefix) && decode(stored.value, theirs) ? theirs.payment_id : "";
+}
+
 /// Each `see_` adds to the page, and tells whether it has.
 struct comparison {
   const differences::list_differences& query;
@@ -147,6 +152,8 @@ result<differences::difference_page> list_differences(const differences::list_di
   auto cursor = query.cursor;
   const auto first = sortable_time(run.since), last = sortable_time(run.settled_by);
   if (!cursor || !(cursor->starts_with(in_ours) || cursor->starts_with(in_top_ups))) {
+    BV_TRY(commerce::expect_payments(from, tenant, view, {entries_prefix(tenant, query.reconciliation)}, in_theirs,
+                                     cursor, common::rows_per_request_max, payment_of_entry));
     BV_ASSIGN(page.next_cursor,
               common::fill_page(view, {entries_prefix(tenant, query.reconciliation)}, in_theirs, cursor, query.limit,
                                 [&](const common::index_entry& one) { return books.see_entry(one); }));

@@ -6,6 +6,8 @@
 #include <string>
 #include <string_view>
 
+#include "actors/shared/providers/contracts/movements.hpp"
+
 namespace bv::providers {
 
 using common::row_key;
@@ -49,5 +51,11 @@ inline bytes top_up_key(std::string_view tenant, std::string_view id) { return r
 /// Followed by the time of the credit and the top-up's id.
 inline bytes credited_top_ups_prefix(std::string_view tenant) { return row_key('t', {tenant, ""}); }
 inline bytes last_entry_key(std::string_view tenant, std::string_view name) { return row_key('x', {tenant, name}); }
+
+/// For an entry whose value is a movement; empty if it cannot be decoded.
+inline std::string payment_of_movement(const common::index_entry& entry) {
+  movements::movement moved;
+  return decode(entry.value, moved) ? moved.payment_id : "";
+}
 
 }  // namespace bv::providers

@@ -30,6 +30,8 @@ struct exported_movement {
   commerce::provider method = commerce::provider::card;
 };
 
+std::string id_of_capture(const common::index_entry& entry) { return entry.value; }
+
 class movement_reader {
  public:
   movement_reader(const runtime::asking& from, std::string_view tenant, const runtime::projection_view& view,
@@ -39,6 +41,10 @@ class movement_reader {
   /// Oldest first. Error: `too_many_orders`.
   result<std::vector<exported_movement>> read() && {
     const auto first = sortable_time(begins_), last = sortable_time(ends_);
+    BV_TRY(commerce::expect_payments(from_, tenant_, view_, {captures_prefix(tenant_), first, last}, {}, {},
+                                     commerce::exported_rows_max, id_of_capture));
+    BV_TRY(commerce::expect_payments(from_, tenant_, view_, {movements_prefix(tenant_), first, last}, {}, {},
+                                     commerce::exported_rows_max, payment_of_movement));
     BV_TRY(add_each(view_, {captures_prefix(tenant_), first, last}, &movement_reader::add_capture));
     BV_TRY(add_each(view_, {credited_top_ups_prefix(tenant_), first, last}, &movement_reader::add_top_up));
     BV_TRY(add_each(view_, {movements_prefix(tenant_), first, last}, &movement_reader::add_movement));

@@ -78,6 +78,8 @@ result<movements::waiting_refund_page> list_waiting_refunds(const movements::lis
                           explained->first, std::move(explained->second)});
     return true;
   };
+  BV_TRY(commerce::expect_payments(from, tenant, view, {waiting_refunds_prefix(tenant)}, 'w', query.cursor, query.limit,
+                                   payment_of_movement));
   BV_ASSIGN(page.next_cursor,
             common::fill_page(view, {waiting_refunds_prefix(tenant)}, 'w', query.cursor, query.limit, add_row));
   return page;

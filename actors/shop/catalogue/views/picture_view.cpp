@@ -1,4 +1,4 @@
-// Pictures to be served.
+// Pictures to be served. The read model `pictures` is per shard. A global one has the `p` rows too, for product lists.
 //
 //   p/<tenant>/<id>           what a page says of it
 //   s/<tenant>/<id>/<width>   one size, as WebP
@@ -21,10 +21,17 @@ bytes size_key(std::string_view tenant, std::string_view id, std::uint32_t width
 
 class picture_projection final : public runtime::projection {
  public:
-  std::string name() const override { return std::string(picture_view_name); }
+  explicit picture_projection(bool has_files) : has_files_(has_files) {}
+
+  std::string name() const override { return std::string(has_files_ ? "pictures" : picture_view_name); }
   std::uint32_t revision() const override { return 1; }
   runtime::event_order order() const override { return runtime::event_order::per_entity; }
   std::vector<runtime::event_interest> interests() const override { return {{"picture"}}; }
+  std::optional<runtime::per_shard_rows> per_shard() const override {
+    if (!has_files_) return std::nullopt;
+    const auto owner_of = [](bytes_view key) { return runtime::owner_in_key(key, 2, "picture"); };
+    return runtime::per_shard_rows{.owner_of = owner_of, .is_checked = false};
+  }
 
   result<void> apply(const runtime::logged_event& logged, runtime::projection_rows& rows) const override {
     picture::event happened;
@@ -37,7 +44,8 @@ class picture_projection final : public runtime::projection {
       rows.put(picture_key(tenant, id), encode(row));
       return {};
     }
-    for (const auto width : row.widths) rows.remove(size_key(tenant, id, width));
+    if (has_files_)
+      for (const auto width : row.widths) rows.remove(size_key(tenant, id, width));
     rows.remove(picture_key(tenant, id));
     if (auto* fact = std::get_if<picture::uploaded>(&happened)) {
       row = {.url = "/api/catalog/pictures/" + std::string(id) + "/file", .text = fact->text};
@@ -45,12 +53,15 @@ class picture_projection final : public runtime::projection {
         row.width = size.width;
         row.height = size.height;
         row.widths.push_back(size.width);
-        rows.put(size_key(tenant, id, size.width), std::move(size.webp));
+        if (has_files_) rows.put(size_key(tenant, id, size.width), std::move(size.webp));
       }
       rows.put(picture_key(tenant, id), encode(row));
     }
     return {};
   }
+
+ private:
+  const bool has_files_;
 };
 
 result<picture_view::picture_file> get_picture_file(const picture_view::get_picture_file& query, const runtime::caller&,
@@ -71,7 +82,8 @@ bytes picture_key(std::string_view tenant, std::string_view id) {
   return bytes("p/").append(tenant).append("/").append(id);
 }
 
-std::unique_ptr<runtime::projection> make_picture_view() { return std::make_unique<picture_projection>(); }
+std::unique_ptr<runtime::projection> make_picture_view() { return std::make_unique<picture_projection>(true); }
+std::unique_ptr<runtime::projection> make_picture_details() { return std::make_unique<picture_projection>(false); }
 
 std::unique_ptr<runtime::query_handler> make_get_picture_file(common::view_handle view) {
   return std::make_unique<common::query_of<picture_view::get_picture_file, picture_view::picture_file>>(

@@ -12,7 +12,7 @@ namespace bv::catalogue {
 
 using common::row_at;
 
-inline constexpr std::string_view listings_name = "catalogue", picture_view_name = "pictures";
+inline constexpr std::string_view listings_name = "catalogue", picture_view_name = "bv_picture_details";
 
 /// Keys of the read model `catalogue`; views/listings.cpp draws them.
 bytes listing_key(std::string_view tenant, std::string_view product_id);
@@ -38,6 +38,7 @@ std::unique_ptr<runtime::query_handler> make_get_article(common::view_handle lis
 std::unique_ptr<runtime::query_handler> make_list_entries(common::view_handle listings);
 
 std::unique_ptr<runtime::projection> make_picture_view();
+std::unique_ptr<runtime::projection> make_picture_details();
 std::unique_ptr<runtime::query_handler> make_get_picture_file(common::view_handle picture_view);
 
 std::unique_ptr<runtime::projection> make_import_faults();

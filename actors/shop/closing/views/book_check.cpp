@@ -59,6 +59,17 @@ class book_totals {
     return {};
   }
 
+  /// Lets the rows of these payments, and of their orders, be fetched from other nodes in batches.
+  result<void> expect_purchases(const std::vector<std::string>& payment_ids) const {
+    for (const auto& id : payment_ids) payment_rows_.expect(commerce::payment_key(tenant_, id));
+    for (const auto& id : payment_ids) {
+      BV_ASSIGN(const auto payment, common::row_or_empty<commerce::payments_by_customer::payment_row>(
+                                        payment_rows_, commerce::payment_key(tenant_, id)));
+      commerce::expect_order(orders_, tenant_, payment.order_id);
+    }
+    return {};
+  }
+
   /// Without a refund's ID, the entry is the payment's capture.
   result<void> add_payment(const bv_closing::payment_refund& entry, bool booked_inside) {
     if (commerce::payment::is_charge(entry.payment_id)) return {};  // the report has only orders
@@ -172,6 +183,10 @@ result<const runtime::projection_view*> current_view(const runtime::asking& from
 /// A statement is keyed by version, newest first, so its times are searched by bisection.
 result<bytes> newest_line_before(const runtime::projection_view& statements, const bytes& prefix, timestamp time) {
   std::uint64_t low = 0, high = std::numeric_limits<std::uint64_t>::max();
+  // Each step may be a call to another node, so the search starts at the newest line.
+  BV_ASSIGN(const auto newest, common::read_index(statements, {prefix}, std::nullopt, 1));
+  if (newest.empty()) return common::ascending(low);
+  for (const char byte : newest.front().place.substr(0, sizeof low)) low = low << 8U | static_cast<unsigned char>(byte);
   while (low < high) {
     const auto middle = low + (high - low) / 2;
     BV_ASSIGN(const auto next, common::read_index(statements, {prefix, common::ascending(middle)}, std::nullopt, 1));
@@ -231,6 +246,24 @@ result<void> add_entry(book_totals& totals, const entry_source& source, const co
   return totals.add_ledger_line(line, source.currency, booked_inside);
 }
 
+std::vector<std::string> payment_ids_of(const entry_source& source, const std::vector<common::index_entry>& entries) {
+  std::vector<std::string> ids;
+  ids.reserve(entries.size());
+  for (const auto& entry : entries) {
+    bv_closing::payment_refund refund;
+    payments::statement::line line;
+    if (source.entries == entry_source::kind::captures) {
+      ids.push_back(entry.value);
+    } else if (source.entries == entry_source::kind::refunds) {
+      if (decode(entry.value, refund)) ids.push_back(std::move(refund.payment_id));
+    } else if (decode(entry.value, line) && line.transfer_id.starts_with(order_transfer_prefix)) {
+      const auto name = std::string_view(line.transfer_id).substr(order_transfer_prefix.size());
+      ids.emplace_back(name.substr(0, name.find('/')));
+    }
+  }
+  return ids;
+}
+
 /// The report has no finer times.
 timestamp quarter_hour_of(timestamp time) {
   constexpr auto quarter_ns = duration(std::chrono::minutes{15}).count();
@@ -263,6 +296,7 @@ result<bv_closing::bv_book_check> check_books(const bv_closing::check_bv_books& 
     const auto after = resumes ? std::optional<bytes>(position.substr(prefix.size())) : std::nullopt;
     BV_ASSIGN(const auto range, with_neighbours(source));
     BV_ASSIGN(const auto entries, common::read_index(*source.table, range, after, remaining));
+    if (payment_rows->is_partial()) BV_TRY(totals.expect_purchases(payment_ids_of(source, entries)));
     for (const auto& entry : entries) BV_TRY(add_entry(totals, source, entry));
     remaining -= entries.size();
     if (remaining > 0) continue;

@@ -20,8 +20,8 @@ using sums = std::map<std::string, std::int64_t>;
 
 /// What the events of one shop come to.
 struct shop_count {
-  std::map<std::string, common::money> unpaid;  ///< by order
-  sums kept;
+  std::map<std::string, common::money> unpaid;       ///< by order
+  std::map<std::uint16_t, sums> kept;                ///< by shard
   std::set<std::string> due;                         ///< order and refund, of which there is no document yet
   std::map<std::string, std::uint64_t> last_number;  ///< by book and series
 };
@@ -71,13 +71,14 @@ class books_agree_checker final : public judge {
   void see(shop_count& shop, const observed_record& record, const order::event& event, std::vector<violation>& found) {
     const auto id = record.entity.text();
     const auto sell = [&] {
-      if (const auto sold = shop.unpaid.extract(id)) shop.kept[sold.mapped().currency] += sold.mapped().minor;
+      if (const auto sold = shop.unpaid.extract(id))
+        shop.kept[record.shard.value][sold.mapped().currency] += sold.mapped().minor;
     };
     std::visit(
         cases{[&](const order::placed& fact) { shop.unpaid[id] = fact.total; }, [&](const order::paid&) { sell(); },
               [&](const order::refund_recorded& fact) {
                 sell();
-                shop.kept[fact.amount.currency] -= fact.amount.minor;
+                shop.kept[record.shard.value][fact.amount.currency] -= fact.amount.minor;
                 auto apart = fact.amount.minor;
                 for (const auto& part : fact.parts) apart -= part.minor;
                 if (!fact.parts.empty() && apart != 0)
@@ -112,7 +113,10 @@ class books_agree_checker final : public judge {
 
   /// Keys are f/<tenant>/<by>/<eight bytes of time><currency>…
   void compare(const observations::read_model& model, char by, timestamp now, std::vector<violation>& found) {
-    auto missed = shops_[plan_.where.system_of(model.node)].kept;
+    sums missed;
+    for (const auto& [shard, kept] : shops_[plan_.where.system_of(model.node)].kept)
+      if (model.shards.empty() || model.shards[shard])
+        for (const auto& [currency, minor] : kept) missed[currency] += minor;
     for (auto row = model.kept.lower_bound("f/"); row != model.kept.end() && row->first.starts_with("f/"); ++row) {
       const auto rest = std::string_view(row->first).substr(row->first.find('/', 2) + 1);
       commerce::desk::figures counted;

@@ -21,6 +21,9 @@ class facts_known_checker final : public judge {
   facts_known_checker() : judge(invariant_name) {}
 
   void on_record(const observed_record& record, std::vector<violation>&) override {
+    if (record.entity.type() == "order" && !record.events.empty())
+      placed_since_.try_emplace({std::string(record.entity.tenant()), std::string(record.entity.id())},
+                                record.committed_at);
     if (record.entity.type() != "product") return;
     // The node that commits it first counts: the others say the same later.
     auto& seen = seen_[record.entity];
@@ -37,6 +40,7 @@ class facts_known_checker final : public judge {
   void at_end(const observations& all, std::vector<violation>& found) override {
     for (const auto& asked : all.history) {
       const auto* said = std::get_if<operation::refused>(&asked.outcome);
+      if (said != nullptr && said->why.code == "order_unknown") check_order(asked, all.now, found);
       if (said == nullptr || said->why.code != "product_unknown") continue;
       const auto sku = sku_of(asked);
       const auto known = sku ? there_since_.find({std::string(asked.entity.tenant()), *sku}) : there_since_.end();
@@ -50,6 +54,15 @@ class facts_known_checker final : public judge {
   }
 
  private:
+  void check_order(const operation& asked, timestamp now, std::vector<violation>& found) {
+    const auto placed = placed_since_.find({std::string(asked.entity.tenant()), std::string(asked.entity.id())});
+    if (asked.entity.type() != "order_notes" || placed == placed_since_.end() || asked.invoked <= placed->second)
+      return;
+    report(found, now,
+           asked.client + "'s " + asked.command + " to " + std::string(asked.entity.type_and_id()) +
+               " was rejected for an unknown order, but the order has existed since " + to_rfc3339(placed->second));
+  }
+
   static std::optional<std::string> sku_of(const operation& asked) {
     commerce::cart::command wish;
     if (asked.entity.type() != "cart" || !commerce::cart::contract::decode(asked.body, wish)) return std::nullopt;
@@ -60,14 +73,15 @@ class facts_known_checker final : public judge {
 
   using shelf_name = std::pair<std::string, std::string>;  ///< tenant and SKU
   std::map<shelf_name, timestamp> there_since_;
-  std::map<entity_key, std::uint64_t> seen_;  ///< versions
+  std::map<std::pair<std::string, std::string>, timestamp> placed_since_;  ///< by tenant and order
+  std::map<entity_key, std::uint64_t> seen_;                               ///< versions
 };
 
 }  // namespace
 
 invariant facts_known() {
   return {{facts_known_checker::invariant_name,
-           "A command handler sees every product that existed when the command was sent."},
+           "A command handler sees every product and order that existed when the command was sent."},
           [](const plan&) -> std::unique_ptr<checker> { return std::make_unique<facts_known_checker>(); }};
 }
 

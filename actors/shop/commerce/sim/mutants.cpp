@@ -118,6 +118,7 @@ std::vector<mutant_hint> shop_mutant_hints() {
       {"feed-progress-ahead-of-events", {"partial_storm"}},
       {"filtered-events-are-absent", {"partial_storm"}},
       {"pending-page-is-empty", {"partial_storm"}},
+      {"not-here-is-absent", {"partial_lookups"}},
       {"copy-dropped-too-early", {"partial_growth"}},
       {"cut-at-committed-ends", {"region_follows", "region_promote_crashes"}},
       {"promotion-at-own-cut", {"region_promote_crashes"}},

@@ -39,6 +39,8 @@ result<desk::csv_file> export_orders(const desk::orders_as_csv& query, const run
   book_csv csv(
       "order_id,order_number,date,status,invoice,customer,name,company,email,country,region,"
       "currency,goods_net,shipping_net,tax,total,refunded,refunded_tax");
+  for (const auto& entry : entries)
+    view.expect(common::key_buffer(order_table::documents, {tenant, entry.value}).view());
   for (const auto& entry : entries) {
     BV_ASSIGN(const auto sold, whole_order(view, tenant, entry.value));
     BV_ASSIGN(const auto papers,
@@ -89,6 +91,7 @@ result<desk::csv_file> export_invoices(const desk::invoices_as_csv& query, const
   book_csv csv(
       "number,type,date,invoice,order_id,order_number,customer,name,company,email,country,region,tax_name,tax_percent,"
       "currency,net,tax,total");
+  for (const auto& paper : issued) expect_order(view, tenant, paper.order_id);
   for (const auto& paper : issued) {
     BV_ASSIGN(const auto sold, whole_order(view, tenant, paper.order_id));
     BV_ASSIGN(const auto papers,

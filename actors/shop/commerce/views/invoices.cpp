@@ -42,8 +42,7 @@ result<desk::sheet> print_invoice(const desk::print_invoice& query, const runtim
 result<desk::sheet> my_invoice(const desk::my_invoice& query, const runtime::asking& from, std::string_view tenant,
                                const runtime::projection_view& view) {
   BV_ASSIGN(const auto sold, whole_order(view, tenant, query.order_id));
-  BV_ASSIGN(const bool readable, may_read_order(view, tenant, from, sold));
-  if (!readable) return no_invoice();
+  if (!may_read_order(tenant, from, sold)) return no_invoice();
   return sheet_of(query.order_id, query.refund_id.value_or(""), from, tenant, view);
 }
 
@@ -56,6 +55,7 @@ result<desk::invoice_page> list_invoices(const desk::list_invoices& query, const
                                 BV_TRY(decode(entry.value, page.items.emplace_back()));
                                 return true;
                               }));
+  for (const auto& paper : page.items) expect_order(view, tenant, paper.order_id);
   for (const auto& paper : page.items) {
     BV_ASSIGN(const auto sold, whole_order(view, tenant, paper.order_id));
     const auto* const refund = sold.refunds.find(paper.refund_id);

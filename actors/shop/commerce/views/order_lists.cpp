@@ -23,8 +23,6 @@ using orders_by_customer::order_page;
 /// Orders that one request sums up, or looks at for what is to be picked.
 constexpr std::size_t orders_summed_max = 100'000;
 constexpr std::size_t orders_held_back_max = 2'000;
-/// Former guest principals whose orders a customer's history includes.
-constexpr std::size_t history_guests_max = 1'000;
 
 /// Names and streets are sealed, so no index has them: they are opened for who searches, order by order.
 std::string all_words_of(const order::state& whole, const runtime::asking& from) {
@@ -164,14 +162,13 @@ result<order_page> answer_my_orders(const my_orders& query, const runtime::askin
   if (query.cursor && !query.cursor->empty()) {
     BV_ASSIGN(after, common::from_cursor(order_table::customer, *query.cursor));
   }
-  BV_ASSIGN(auto customers, common::read_index(view, {row_key(order_table::guests, {tenant, from.principal, ""})},
-                                               std::nullopt, history_guests_max));
-  customers.push_back({{}, from.principal});
+  BV_ASSIGN(auto customers, former_guests(tenant, from));
+  customers.push_back(from.principal);
   // Places sort by time in each customer's index, so one cursor serves all of them.
   std::map<bytes, bytes> ids_by_place;
   for (const auto& customer : customers) {
-    BV_ASSIGN(auto entries, common::read_index(view, {row_key(order_table::customer, {tenant, customer.value, ""})},
-                                               after, query.limit + 1));
+    BV_ASSIGN(auto entries, common::read_index(view, {row_key(order_table::customer, {tenant, customer, ""})}, after,
+                                               query.limit + 1));
     for (auto& entry : entries) ids_by_place.emplace(std::move(entry.place), std::move(entry.value));
   }
   order_page page;

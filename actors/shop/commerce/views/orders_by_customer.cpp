@@ -1,10 +1,10 @@
 // The read model of orders: each one whole, the lists that it is in, its documents, and what it adds to the day's figures.
-// They are one read model, so that a list, an invoice and a report never tell of different moments.
+// It is per shard. The documents are in the shard of the invoice book, and all other rows in that of their order.
 
 #include "actors/shop/commerce/views/orders_by_customer.hpp"
 
 #include <algorithm>
-#include <bitvelocity/toolkit/accounts.hpp>
+#include <array>
 #include <bitvelocity/toolkit/contract.hpp>
 #include <bitvelocity/toolkit/projection.hpp>
 
@@ -12,6 +12,7 @@
 #include "actors/shop/commerce/contracts/invoice_book.hpp"
 #include "actors/shop/commerce/rules/orders/decisions.hpp"
 #include "actors/shop/commerce/rules/orders/refund_parts.hpp"
+#include "actors/shop/commerce/views/offers.hpp"
 #include "actors/shop/commerce/views/sales.hpp"
 
 namespace bv::commerce {
@@ -138,28 +139,33 @@ result<void> enter_documents(const runtime::logged_event& logged, runtime::proje
   return {};
 }
 
-/// Orders stay under the guest's principal, so one that is placed just after the login is found too.
-result<void> enter_joined_guest(const runtime::logged_event& logged, runtime::projection_rows& rows) {
-  identity::person::event happened;
-  BV_TRY(identity::person::contract::decode(logged.payload, happened));
-  if (const auto* const joined = std::get_if<identity::person::guest_joined>(&happened))
-    rows.put(row_key(order_table::guests, {logged.entity.tenant(), joined->person, joined->guest}), joined->guest);
-  return {};
+std::optional<runtime::row_owner> owner_of_order_row(bytes_view key) {
+  if (key.starts_with(order_table::row)) return runtime::owner_in_key(key, 2, "order");
+  const bool is_document = key.starts_with(order_table::documents) || key.starts_with(order_table::invoice) ||
+                           key.starts_with(order_table::issued);
+  if (!is_document) return std::nullopt;
+  return runtime::row_owner{std::string("invoice_book/").append(the_shop), 1};
+}
+
+bytes order_of_index_entry(bytes_view key, bytes_view id) {
+  constexpr std::array indices{order_table::all,     order_table::customer, order_table::status,
+                               order_table::request, order_table::returns,  order_table::number};
+  if (std::ranges::count(indices, key.front()) == 0) return {};
+  return row_key(order_table::row, {key.substr(2, key.find('/', 2) - 2), id});
 }
 
 class orders_projection final : public runtime::projection {
  public:
   std::string name() const override { return std::string(orders_name); }
   std::uint32_t revision() const override { return 7; }
-  std::vector<runtime::event_interest> interests() const override {
-    return {{"order"},
-            {"invoice_book"},
-            runtime::interest_in<identity::person::contract, identity::person::guest_joined>()};
+  std::vector<runtime::event_interest> interests() const override { return {{"order"}, {"invoice_book"}}; }
+  std::optional<runtime::per_shard_rows> per_shard() const override {
+    return runtime::per_shard_rows{
+        .owner_of = owner_of_order_row, .linked_key = order_of_index_entry, .is_checked = false};
   }
 
   result<void> apply(const runtime::logged_event& logged, runtime::projection_rows& rows) const override {
-    if (logged.entity.type() == "order") return enter_order(logged, rows);
-    return logged.entity.type() == "invoice_book" ? enter_documents(logged, rows) : enter_joined_guest(logged, rows);
+    return logged.entity.type() == "order" ? enter_order(logged, rows) : enter_documents(logged, rows);
   }
 };
 
@@ -169,17 +175,9 @@ std::optional<order_row> find_order(const runtime::context& about, std::string_v
   return about.find<order_row>(orders_name, common::key_buffer(order_table::row, {about.self.tenant(), id}).view());
 }
 
-bool was_guest(const runtime::context& about, std::string_view guest) {
-  if (about.principal.empty() || about.principal == guest) return false;
-  return about.known.find(orders_name, row_key(order_table::guests, {about.self.tenant(), about.principal, guest}))
-      .has_value();
-}
-
-result<bool> may_read_order(const runtime::projection_view& view, std::string_view tenant, const runtime::asking& from,
-                            const order::state& order) {
-  if (from.has_scope("order:read:any") || (!from.principal.empty() && from.principal == order.customer)) return true;
-  BV_ASSIGN(const auto joined, view.get(row_key(order_table::guests, {tenant, from.principal, order.customer})));
-  return joined.has_value();
+void expect_order(const runtime::projection_view& view, std::string_view tenant, std::string_view id) {
+  view.expect(common::key_buffer(order_table::row, {tenant, id}).view());
+  view.expect(common::key_buffer(order_table::documents, {tenant, id}).view());
 }
 
 result<order::state> whole_order(const runtime::projection_view& view, std::string_view tenant, std::string_view id) {

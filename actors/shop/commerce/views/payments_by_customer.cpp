@@ -102,6 +102,15 @@ class payments_projection final : public runtime::projection {
   std::uint32_t revision() const override { return 2; }
   runtime::event_order order() const override { return runtime::event_order::per_entity; }
   std::vector<runtime::event_interest> interests() const override { return {{"payment"}}; }
+  std::optional<runtime::per_shard_rows> per_shard() const override {
+    const auto owner_of = [](bytes_view key) {
+      return key.starts_with('p') ? runtime::owner_in_key(key, 2, "payment") : std::nullopt;
+    };
+    const auto linked_key = [](bytes_view key, bytes_view id) {
+      return key.starts_with('p') ? bytes() : payment_key(key.substr(2, key.find('/', 2) - 2), id);
+    };
+    return runtime::per_shard_rows{.owner_of = owner_of, .linked_key = linked_key, .is_checked = false};
+  }
 
   result<void> apply(const runtime::logged_event& logged, runtime::projection_rows& rows) const override {
     payment::event happened;

@@ -5,6 +5,8 @@
 //   f/<tenant>/p/<quarter><currency><sku>/<category>
 //   f/<tenant>/t/<quarter><currency><country>/<percent>/<region>\n<time zone>
 //
+// Each key ends with projection_rows::shard_suffix(), so a report adds up several rows for one name.
+//
 // Tax is the exception: it stays on the day that its invoice shows, in the time zone that the order was placed with.
 
 #include "actors/shop/commerce/views/sales.hpp"
@@ -126,6 +128,7 @@ class booking {
     common::key_buffer key(order_table::figures, {tenant_, table, quarter_of(at_)});
     key.append(of_.total.currency);
     for (const auto text : name) key.append(text);
+    key.append(rows_.shard_suffix());
     return change_row<figures>(rows_, key.view(), [&](figures& row) { add(row, more); });
   }
   result<void> write_tax(std::string percent, const figures& more) {
@@ -167,6 +170,7 @@ result<void> each_between(const runtime::projection_view& view, const bytes& tab
                        key.substr(quarter_size, currency_size),
                        key.substr(quarter_size + currency_size),
                        {}};
+    one.name = one.name.substr(0, one.name.find(runtime::shard_suffix_mark));
     if ((read = decode(value, one.counted))) visit(one);
     return read.has_value();
   }));

@@ -9,6 +9,7 @@
 #include "base/schema/json/json.hpp"
 #include "base/signature.hpp"
 #include "base/text/split.hpp"
+#include "runtime/shard_rows/scripted_keys.hpp"
 #include "tools/server/lua/defined/core/access_notes.hpp"
 #include "tools/server/lua/defined/core/contract_writer.hpp"
 #include "tools/server/lua/defined/core/declared_values.hpp"
@@ -34,6 +35,7 @@ struct view_parts {
   std::uint32_t revision = 0;
   runtime::event_order order = runtime::event_order::causal;
   bool handles_deletion = false;
+  std::optional<runtime::per_shard_rows> per_shard;
   schema::contract_set types;
   const schema::struct_type* row = nullptr;
   window_series_by_name windows;
@@ -115,6 +117,7 @@ class lua_view final : public runtime::projection {
   std::string name() const override { return of_->name; }
   std::uint32_t revision() const override { return of_->revision; }
   runtime::event_order order() const override { return of_->order; }
+  std::optional<runtime::per_shard_rows> per_shard() const override { return of_->per_shard; }
   bool handles_deletion() const override { return of_->handles_deletion; }
 
   std::vector<runtime::event_interest> interests() const override {
@@ -232,10 +235,25 @@ result<void> read_view_windows(view_parts& into, const json::object& declaration
   return {};
 }
 
+result<void> read_view_placement(view_parts& into, const json::object& declaration) {
+  const auto* const placement = declaration.if_contains("per_shard");
+  if (placement == nullptr || *placement == false) return {};
+  if (declaration.contains("windows"))
+    return bad_declaration("per_shard",
+                           "a view with `windows` cannot be per shard, because a series sums many entities");
+  into.per_shard.emplace();
+  if (*placement == true) return {};
+  const auto is_named = [&](const followed_event& event) { return event.of->name() == placement->get_string(); };
+  if (!placement->is_string() || !std::ranges::all_of(into.on, is_named))
+    return bad_declaration("per_shard", "it is true, or the type of all events in `on` if each key starts with its ID");
+  into.per_shard = runtime::keyed_by_first_part(std::string(placement->get_string()));
+  return {};
+}
+
 /// The parts of the declaration that the stored rows depend on.
 std::string stored_shape_of(const json::object& declaration) {
   std::string text;
-  for (const auto* part : {"row", "windows"})
+  for (const auto* part : {"row", "windows", "per_shard"})
     if (const auto* value = declaration.if_contains(part)) text += json::serialize(*value);
   return text;
 }
@@ -272,7 +290,8 @@ result<domain_view> make_lua_view(const actor_definition& what, const contracts_
   if (!is_name(what.name) || what.name.size() > name_size_max ||
       std::ranges::any_of(what.name, [](char c) { return c >= 'A' && c <= 'Z'; }))
     return bad_declaration("name", "a view name must be up to 48 lowercase letters, digits and _");
-  BV_TRY(only_known(what.declaration, {"row", "windows", "order", "handles_deletion", "on", "queries"}, "a view"));
+  BV_TRY(only_known(what.declaration, {"row", "windows", "order", "per_shard", "handles_deletion", "on", "queries"},
+                    "a view"));
   const auto made = std::make_shared<view_parts>();
   made->name = what.name;
   if (const auto* order = what.declaration.if_contains("order"); order && *order != "causal") {
@@ -283,6 +302,7 @@ result<domain_view> make_lua_view(const actor_definition& what, const contracts_
   BV_ASSIGN(const auto on, table_in(what.declaration, "on", "a view"));
   BV_ASSIGN(made->on, followed_events(on, aggregates, "on"));
   if (made->on.empty()) return bad_declaration("on", "a view must handle at least one event");
+  BV_TRY(read_view_placement(*made, what.declaration));
   BV_TRY(read_view_windows(*made, what.declaration));
   BV_TRY(read_view_types(*made, what.declaration));
   made->revision = static_cast<std::uint32_t>(hash64(stored_shape_of(what.declaration) + what.rules.text));

@@ -110,6 +110,8 @@ TEST_CASE("lua views: a wrong declaration is told with its place") {
   CHECK_HAS(edited("parameters", "route = '/readyz', parameters"), "must begin with /api/");
   CHECK_HAS(edited("id = 'text'", "id = 'money'"), "is passed in a URL");
   CHECK_HAS(edited("id = 'text'", "limit = 'text'"), "are added automatically");
+  CHECK_HAS(edited("queries", "per_shard = 'cart', queries"), "it is true, or the type of all events in `on`");
+  CHECK_HAS(edited("queries", "per_shard = 1, queries"), "it is true, or the type of all events in `on`");
   CHECK_HAS(edited("find", "list_sagas"), "the program already has a query 'ListSagas'");
   CHECK_HAS(edited("numbers", "saga_list"), "the program already has a read model 'saga_list'");
 }

@@ -75,6 +75,7 @@
 ---@field queries? table<string, bv.Query>
 ---@field windows? table<string, bv.Series>
 ---@field order? "causal"|"entity"
+---@field per_shard? boolean|string True, or the entities' type if each key starts with their ID.
 ---@field handles_deletion? boolean
 
 ---Defines a read model.

@@ -11,6 +11,7 @@
 #include "runtime/shard_of.hpp"
 #include "runtime/shard_rows/tagged_rows.hpp"
 #include "storage/cached_table.hpp"
+#include "storage/coding.hpp"
 
 namespace bv::runtime {
 namespace {
@@ -18,6 +19,10 @@ namespace {
 /// "STAMP SHARD EVENTS": the table has that many events in causal order, and this is their greatest order_key. A version
 /// that does not keep the order does not update the row, so the number then differs from the cursors.
 bytes order_row_key() { return bytes(1, '\0') + "order"; }
+
+/// All cursors in one row, as varints. A dormant read model writes it instead of a row for each shard. No event between
+/// the cursor rows and these offsets has changed a row, so a version that does not know it only reads them again.
+constexpr bytes_view passed_row_key("\0passed", 7);
 
 }  // namespace
 
@@ -47,6 +52,12 @@ result<void> projection_track::load() {
     cursors_.offsets.emplace_back(cursor ? std::stoull(*cursor) : 0);
   }
   committed_ = cursors_;
+  BV_ASSIGN(const auto passed, rows_->get(passed_row_key));
+  if (passed) {
+    storage::decoder in(*passed);
+    for (auto& offset : cursors_.offsets) offset.value = std::max(offset.value, in.varint());
+  }
+  stored_through_ = through();
   merge_.seek(cursors_);
   BV_ASSIGN(const auto order, rows_->get(order_row_key()));
   std::uint64_t ordered_events = 0;
@@ -80,6 +91,7 @@ bool projection_track::follow_held_shards(table_shards::state arrived) {
   page_rows rows(*rows_);
   if (!shards_ || !shards_->follow(around_.log, arrived, cursors_, rows)) return false;
   put_cursors(rows);
+  rows.remove(bytes(passed_row_key));
   rows.commit();
   merge_.seek(cursors_);
   return true;
@@ -236,7 +248,14 @@ void projection_track::check_order(const borrowed_event& event) {
 void projection_track::commit(page_rows& rows) {
   const auto committed = total_of(committed_);
   // Cursors alone are worth a write once in a while only: after a restart a few events are skipped again.
-  const bool is_due = through() - committed >= unwritten_events_max;
+  const bool is_due = through() - stored_through_ >= unwritten_events_max;
+  if (is_due && rows.empty() && !causal_ && !around_.rules.serves_cursors()) {
+    bytes offsets;
+    for (const auto offset : cursors_.offsets) storage::put_varint(offsets, offset.value);
+    rows.put(bytes(passed_row_key), std::move(offsets));
+    stored_through_ = through();
+    return rows.commit();
+  }
   // The first rows come with the table's identity.
   if (is_due || (!rows.empty() && (committed == 0 || around_.rules.serves_cursors()))) put_cursors(rows);
   if (!rows.empty()) rows.commit();
@@ -255,7 +274,7 @@ result<bool> projection_track::forget(std::span<const expired_run> runs) {
 }
 
 result<void> projection_track::flush() {
-  if (has_unwritten_rows()) {
+  if (rows_->row_count() > (rows_->find(passed_row_key) != nullptr ? 1U : 0U)) {
     page_rows rows(*rows_);
     put_cursors(rows);
     rows.commit();
@@ -273,6 +292,7 @@ void projection_track::put_cursors(page_rows& rows) {
   const bool is_rebuilt = !name_.ends_with(".0");
   if (is_rebuilt && total_of(committed_) == 0) rows.put(bytes(table_identity_key), name_);
   committed_ = cursors_;
+  stored_through_ = through();
 }
 
 }  // namespace bv::runtime

@@ -108,8 +108,9 @@ class projection_track {
   const bool causal_;
   stamp_merge merge_;
   log_cursor cursors_;
-  log_cursor committed_;  ///< what the cursor rows say
-  order_key greatest_;    ///< of the applied events
+  log_cursor committed_;              ///< what the cursor rows say
+  std::uint64_t stored_through_ = 0;  ///< through() when any cursors were last put into the table
+  order_key greatest_;                ///< of the applied events
   bool misordered_ = false;
   std::optional<table_shards> shards_;
   bool is_filling_turn_ = false;  ///< ready and filling shards take turns, so that old events do not delay new ones

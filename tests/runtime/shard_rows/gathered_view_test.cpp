@@ -130,6 +130,27 @@ TEST_CASE("per-shard rows: the second shard that writes a key stops the read mod
   CHECK(outcome.failed.value().second.message.find("'all'") != std::string::npos);
 }
 
+TEST_CASE("per-shard rows: events that change nothing are not read again, unless their shard has left") {
+  rows_world world;
+  world.write_many(40);
+  for (int i = 0; i < 6000; ++i) world.write("n" + std::to_string(i), "ignored");
+  auto& node = world.nodes.emplace_back(world, std::set<std::uint16_t>{0, 1, 2, 3, 4, 5, 6, 7}, true);
+  node.catch_up();
+  const auto through = node.track->through();
+  REQUIRE(node.track->flush());
+  for (int i = 0; i < 6000; ++i) world.write("n" + std::to_string(i), "ignored");
+  node.catch_up();
+  node.open();
+  CHECK(node.track->through() > through);
+
+  node.held.erase(0);
+  node.catch_up();
+  node.open();
+  node.held.insert(0);
+  node.catch_up();
+  CHECK(world.all_rows(0).value() == world.all_expected());
+}
+
 TEST_CASE("per-shard rows: a truncated message is an error") {
   const runtime::row_request request{.model = {}, .shards = {1, 2}, .keys = {{"key", 2}}, .from = "a", .count = 3};
   const auto message = runtime::encode_row_request(request, request.shards);

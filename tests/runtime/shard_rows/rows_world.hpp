@@ -17,7 +17,8 @@
 
 namespace bv::test {
 
-/// r/ID has an event's payload, and i/PAYLOAD/ID has the ID. The payload "shared" goes into the row `all` instead.
+/// r/ID has an event's payload, and i/PAYLOAD/ID has the ID. The payload "shared" goes into the row `all` instead,
+/// and "ignored" changes nothing.
 class indexed_notes final : public runtime::projection {
  public:
   std::string name() const override { return "notes"; }
@@ -32,6 +33,7 @@ class indexed_notes final : public runtime::projection {
   }
   result<void> apply(const runtime::logged_event& event, runtime::projection_rows& rows) const override {
     const bytes id(event.entity.id());
+    if (event.payload == "ignored") return {};
     if (event.payload == "shared") return rows.put("all", id), result<void>();
     BV_ASSIGN(const auto before, rows.get("r/" + id));
     if (before) rows.remove("i/" + *before + "/" + id);
@@ -158,6 +160,7 @@ class rows_world {
     event.offset = storage::event_offset{logs[event.shard.value].size() + 1};
     event.payload = text;
     logs[event.shard.value].push_back(event);
+    if (text == "ignored") return;
     if (const auto before = expected.find("r/" + id); before != expected.end())
       expected.erase("i/" + before->second + "/" + id);
     expected["r/" + id] = text;

@@ -4,9 +4,36 @@
 
 #include "runtime/mirror/replica_calls.hpp"
 #include "runtime/order/stored_stamps.hpp"
+#include "runtime/partial/shard_holdings.hpp"
 #include "storage/log_rules.hpp"
 
 namespace bv::runtime {
+
+void node_source::connect(shard_calls& calls, const shard_holdings& holdings) {
+  calls_ = &calls;
+  holdings_ = &holdings;
+}
+
+/// The stamps lack a leader's own control batches.
+std::vector<storage::log_index> node_source::committed() const {
+  auto last = stamps_.committed().last;
+  for (storage::shard_id shard; holdings_ && shard.value < last.size(); shard = shard.next())
+    last[shard.value].value = std::max(last[shard.value].value, (*holdings_)[shard].applied.load());
+  return last;
+}
+
+void node_source::add_control_batches(log_cut& cut) {
+  if (!holdings_) return;
+  const auto stamped = stamps_.committed().last, known = committed();
+  const auto is_control = [this](storage::shard_id shard, storage::log_index index) {
+    const auto position = position_at(shard, index);
+    return position && position->index == index && position->stamp == timestamp{};
+  };
+  for (storage::shard_id shard; shard.value < known.size(); shard = shard.next())
+    for (auto& last = cut.last[shard.value];
+         last < known[shard.value] && last >= stamped[shard.value] && is_control(shard, last.next());)
+      last = last.next();
+}
 
 bool node_source::holds(storage::shard_id shard) const { return events_.holds(shard); }
 

@@ -9,6 +9,7 @@ namespace bv::runtime {
 
 class event_log;
 class shard_calls;
+class shard_holdings;
 
 /// The log_source of a node.
 class node_source final : public log_source {
@@ -20,12 +21,15 @@ class node_source final : public log_source {
       : journal_(journal), memory_(memory), events_(events), stamps_(stamps), close_(std::move(close)) {}
 
   /// In a cluster, before the node starts.
-  void connect(shard_calls& calls) { calls_ = &calls; }
+  void connect(shard_calls& calls, const shard_holdings& holdings);
+  /// Adds the committed control batches that directly follow the cut. A leader's closed time leaves them out, but a
+  /// reader may have them from another node, and would then seem to be ahead of this log.
+  void add_control_batches(log_cut& cut);
   /// In ascending order.
   [[nodiscard]] std::vector<storage::shard_id> shards_not_held() const;
 
   [[nodiscard]] std::uint16_t shard_count() const override { return static_cast<std::uint16_t>(committed().size()); }
-  [[nodiscard]] std::vector<storage::log_index> committed() const override { return stamps_.committed().last; }
+  [[nodiscard]] std::vector<storage::log_index> committed() const override;
   void close_cut(bool with_cursors, std::function<void(result<mirror_cut>)> done) override {
     close_(with_cursors, std::move(done));
   }
@@ -47,6 +51,7 @@ class node_source final : public log_source {
   const stamp_tracker& stamps_;
   const cut_closer close_;
   shard_calls* calls_ = nullptr;  ///< null if the node is alone, and so holds every shard
+  const shard_holdings* holdings_ = nullptr;  ///< likewise
 };
 
 }  // namespace bv::runtime

@@ -79,7 +79,7 @@ node::node(caf::actor_system& system, storage::store& store, const clock& time, 
   if (parts_->options.mirror != nullptr) parts_->spawn_mirror();
   parts_->spawn_shards();
   if (auto* const replicas = calls()) {
-    parts_->source.connect(*replicas);
+    parts_->source.connect(*replicas, parts_->log.holdings());
     replica_calls::serve(*replicas, parts_->options.cluster->self.node, *store.log, parts_->log, parts_->source);
   }
   parts_->watch_integrity();

@@ -18,10 +18,11 @@ constexpr duration cut_close_timeout = std::chrono::seconds{5};
 
 using cursor_list = std::vector<storage::stored_cursor>;
 
-void closed_mirror_cut(const stamp_tracker& stamps, log_source& log, cursor_list cursors,
+void closed_mirror_cut(const stamp_tracker& stamps, node_source& log, cursor_list cursors,
                        std::function<void(result<mirror_cut>)> done) {
-  auto finish = [cursors = std::move(cursors), done = std::move(done)](result<log_cut> cut) mutable {
+  auto finish = [&log, cursors = std::move(cursors), done = std::move(done)](result<log_cut> cut) mutable {
     if (!cut) return done(failure(cut.error()));
+    log.add_control_batches(*cut);
     if (cut->causal) return done(mirror_cut{*std::move(cut), std::move(cursors)});
     done(failure(error_kind::unavailable, "cluster_upgrading",
                  "no consistent cut is available until every node of the primary region is upgraded"));

@@ -96,7 +96,7 @@ class Regions:
     def __init__(self, folder, size=1, shards=4, make_node=Node, **settings):
         self.folder = Path(folder)
         admin("ca", "init", "--folder", self.folder / "ca")
-        names = "abc"[:size]
+        names = "abcde"[:size]
         addresses = {(region, name): self.free_address() for region in ("east", "west") for name in names}
         shared = {"BV_REGION_DEPLOYMENT": "shop", "BV_REGION_NODES": ",".join(addresses.values()), "BV_CLUSTER_SHARDS": shards}
         regions = []

@@ -172,6 +172,39 @@ TEST_CASE("bootstrap: two seeds that have logs don't found together, and say whi
   CHECK_FALSE(empty.begins.outcome());
 }
 
+TEST_CASE("bootstrap: part 1 of a restore founds with the other parts, in their order and with the greatest term") {
+  const auto with_part = [](std::uint64_t node, std::uint16_t number) {
+    auto hello = test::hello_of(node);
+    hello.has_log = true;
+    hello.part = {number, 3, 77, storage::term_number{node * 10}};
+    return hello;
+  };
+  bootstrap_world first(with_part(2, 1)), last(with_part(1, 3));
+  last.begins.on_link_up(with_part(2, 1));
+  last.begins.on_link_up(with_part(3, 2));
+  CHECK_FALSE(last.begins.outcome());
+  first.begins.on_link_up(with_part(1, 3));
+  auto second = with_part(3, 2);
+
+  SUBCASE("they fit") {
+    first.begins.on_link_up(second);
+    const auto made = first.begins.outcome().value().value().founded;
+    CHECK(made.history_term == 30);
+    CHECK(history_founder(made, storage::shard_id{0}) == node_id{2});
+    CHECK(history_founder(made, storage::shard_id{1}) == node_id{3});
+    CHECK(history_founder(made, storage::shard_id{2}) == node_id{1});
+    last.charter_comes(made);
+    CHECK(last.begins.outcome().value().value().founded == made);
+    return;
+  }
+  SUBCASE("one is of another restore") { second.part.fingerprint = 78; }
+  SUBCASE("one is there twice") { second.part.number = 3; }
+  SUBCASE("one is of another number of nodes") { second.part.count = 4; }
+  SUBCASE("a seed has none") { second = test::hello_of(3); }
+  first.begins.on_link_up(second);
+  CHECK(first.refusal() == "restore_parts_differ");
+}
+
 TEST_CASE("bootstrap: who has a log of its own does not join, and is told how a backup is restored over a cluster") {
   auto elder = test::hello_of(1);
   elder.has_log = true;

@@ -35,6 +35,21 @@ TEST_CASE("restored cursors: a point in time gets the cursor of that time, howev
   CHECK(source.cursor_after_restore(50) == 50);
 }
 
+TEST_CASE("restored cursors: the history from before a node held the shard is not used") {
+  stalled_subscription source;
+  note_shard_held(*source.now.log, node::shard, timestamp{43 * source.step_ns});
+  source.write(node::other, 1);
+  source.must_back_up();
+  CHECK(source.cursor_after_restore(40) == 30);
+  CHECK(source.cursor_after_restore(50) == 50);
+}
+
+TEST_CASE("restored cursors: a restored log has no feeds") {
+  const auto restored = restored_cursors({{"replication/feed/end", node::shard, event_offset{2}}},
+                                         std::vector<restored_shard>(4, {log_index{9}, event_offset{9}, {}}), {});
+  CHECK(restored.at(0).offset.value == 0);
+}
+
 TEST_CASE("restored cursors: work that was finished a second earlier is not repeated") {
   stalled_subscription source(std::chrono::seconds{1});
   source.must_back_up();

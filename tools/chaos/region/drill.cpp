@@ -137,7 +137,14 @@ class drill {
     BV_TRY(wait_until_possible(command));
     BV_TRY(processes::run_program(command));
     BV_TRY(wait_for_role(lab_.east(), "follower", step_within));
-    for (const auto& file : std::filesystem::directory_iterator(lab_.east()[0].data_dir() + "/region")) {
+    // A node exports only the shards that it holds.
+    for (std::size_t i = 0; i < (options_.lab.is_partial ? lab_.east().size() : 1); ++i)
+      BV_TRY(read_exports(lab_.east()[i]));
+    return {};
+  }
+
+  result<void> read_exports(const processes::node_process& node) {
+    for (const auto& file : std::filesystem::directory_iterator(node.data_dir() + "/region")) {
       if (!file.path().filename().string().starts_with("lost-")) continue;
       std::ifstream lines(file.path());
       BV_ASSIGN(auto hashes, read_lost_export(lines));

@@ -12,6 +12,11 @@
 namespace bv::chaos {
 
 int run_drill_command(const drill_command_options& options) {
+  const bool is_partial = options.copies == "replicas";
+  if (is_partial && options.nodes <= 3) {
+    fmt::print(stderr, "bv region drill: --copies replicas needs more than 3 --nodes\n");
+    return tools::exit_usage;
+  }
   run_folder folder(options.folder, "bv-drill-");
   if (const auto made = folder.make(); !made) {
     fmt::print(stderr, "bv region drill: {}\n", made.error().message);
@@ -23,7 +28,8 @@ int run_drill_command(const drill_command_options& options) {
     const drill_options drill{.lab = {.folder = fmt::format("{}/run-{}", folder.path(), number),
                                       .nodes = options.nodes,
                                       .shards = options.shards,
-                                      .delay = std::chrono::milliseconds{options.delay_ms}},
+                                      .delay = std::chrono::milliseconds{options.delay_ms},
+                                      .is_partial = is_partial},
                               .seed = options.seed + number - 1,
                               .clients = options.clients,
                               .following = std::chrono::seconds{options.seconds}};

@@ -9,6 +9,7 @@ struct drill_command_options {
   std::uint32_t runs = 1, nodes = 3, clients = 4, seconds = 3, delay_ms = 80;
   std::uint16_t shards = 16;
   std::uint64_t seed = 1;
+  std::string copies = "all";
   std::string folder;  ///< empty: a new directory, which is removed if all drills pass
   bool json = false;
 };

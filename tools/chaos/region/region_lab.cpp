@@ -39,7 +39,8 @@ result<region_lab> region_lab::make(const region_lab_options& options) {
                                      .program = {},
                                      .names = {},
                                      .shards = options.shards,
-                                     .replicas = static_cast<std::uint16_t>(options.nodes),
+                                     .replicas = static_cast<std::uint16_t>(options.is_partial ? 3 : options.nodes),
+                                     .is_partial = options.is_partial,
                                      .sample_data = options.sample_data && number == 0};
     for (std::size_t i = 0; i < options.nodes; ++i) {
       const auto& name = nodes.names.emplace_back(1, static_cast<char>('a' + i));

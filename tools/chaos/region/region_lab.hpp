@@ -19,6 +19,7 @@ struct region_lab_options {
   std::uint16_t shards = 16;
   std::chrono::milliseconds delay{0};  ///< in each direction between the regions
   bool sample_data = false;
+  bool is_partial = false;  ///< east starts with each shard on three of its nodes only
 };
 
 /// Two regions of real nodes on the loopback interface, linked with TLS through a wan_relay. East starts as the primary.

@@ -22,6 +22,9 @@ void add_drill_command(CLI::App& app, invocation& call) {
   add_number("--nodes", options->nodes, "Nodes in each region", 1, 7);
   add_number("--clients", options->clients, "Shoppers in each region", 1, 200);
   drill->add_option("--shards", options->shards, "Number of shards")->capture_default_str()->check(CLI::Range(1, 1024));
+  drill->add_option("--copies", options->copies, "Which nodes of the first primary store a shard")
+      ->capture_default_str()
+      ->check(CLI::IsMember({"all", "replicas"}));
   drill->add_option("--seed", options->seed, "Seed for the clients of the first drill")->capture_default_str();
   drill->add_option("--folder", options->folder,
                     "A new or empty directory, which is kept. Default: ./bv-drill-PID, removed on success");

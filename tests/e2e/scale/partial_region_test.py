@@ -1,0 +1,67 @@
+"""A primary region whose shards are on their replicas only, and a follower with whole copies."""
+import json
+import subprocess
+import unittest
+from pathlib import Path
+
+from backup_cut_rounds import SETTINGS, balances, check_transfers, fund_wallets
+from bv_node import binary, eventually, long_only, temporary_folder
+from regions import Regions, run_bv
+
+
+def holder_counts(node):
+    printed = run_bv(node, "admin", "nodes", "--json").stdout
+    return {len(shard["holders"]) for shard in json.loads(printed)["shards"]} if printed else set()
+
+
+def balances_on(node):
+    with node.connect() as connection:
+        return balances(connection)
+
+
+class partial_region_test(unittest.TestCase):
+    def setUp(self):
+        self.folder = Path(self.enterContext(temporary_folder()))
+
+    def check_followed(self, primary, follower):
+        expected = balances_on(primary.first)
+        for node in follower.nodes:
+            eventually(f"{node.folder.name} has the primary's balances", lambda: balances_on(node) == expected, 60)
+
+    def test_a_partial_primary_is_followed_and_becomes_a_follower_with_whole_copies(self):
+        regions = Regions(self.folder, size=4, **SETTINGS, BV_CLUSTER_REPLICAS=3, BV_CLUSTER_COPIES="replicas")
+        self.addCleanup(regions.close)
+        east, west = regions.east, regions.west
+        east.spawn()
+        east.wait_for_role("primary")
+        eventually("each shard is on three nodes", lambda: holder_counts(east.first) == {3}, 120)
+        fund_wallets(east.first)
+        west.spawn()
+        west.wait_for_role("follower")
+        check_transfers(east.first)
+        self.check_followed(east, west)
+        refused = run_bv(west.first, "admin", "copies", "replicas", "--yes")
+        self.assertNotEqual(refused.returncode, 0, refused.stdout)
+
+        plan = eventually("a switch is possible", lambda: run_bv(east.first, "region", "switch", "--dry-run").stdout, 60)
+        self.assertIn("needs room for the whole log", plan)
+        east.operate_when_possible("switch")
+        west.wait_for_role("primary")
+        east.wait_for_role("follower")
+        check_transfers(west.first)
+        self.check_followed(west, east)
+
+    @long_only
+    def test_the_drill_reports_exactly_the_commands_that_a_partial_primary_lost(self):
+        done = subprocess.run([binary(), "region", "drill", "--nodes", "5", "--copies", "replicas", "--shards", "8",
+                               "--folder", self.folder / "drill", "--json"], capture_output=True, text=True, timeout=600)
+        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+        report = json.loads(done.stdout)
+        self.assertEqual((report["runsPassed"], report["problems"]), (1, []))
+        self.assertGreater(report["commands"]["lost"], 0)
+        self.assertEqual(report["commands"]["reportedLost"], report["commands"]["lost"])
+        self.assertIn("Combine the exports of all nodes", (self.folder / "drill/run-1/east/a/node.log").read_text())
+
+
+if __name__ == "__main__":
+    unittest.main(verbosity=2)

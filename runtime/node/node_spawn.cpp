@@ -64,6 +64,10 @@ shard_actor::environment node::parts::environment_of(storage::shard_id shard) {
   around.standing = standings[shard.value].get();
   if (founded_by(cluster.founded, cluster.self.node))
     around.beginning = {bootstrap_members(shard, cluster.founded), history_founder(cluster.founded, shard)};
+  // Learners would copy a restored log before the membership says that they need not, and may have no room for it.
+  if (around.beginning && around.beginning->history.value != 0 && cluster.founds_partial)
+    std::erase_if(around.beginning->founders.servers,
+                  [](const replication::server& member) { return member.role != replication::server_role::voter; });
   return around;
 }
 

@@ -220,7 +220,9 @@ class partial_backup_test(unittest.TestCase):
             self.assertEqual(ended.process.returncode, 1)
             self.assertRegex(ended.log, f"restore_parts_differ.*{reason}|{reason}.*restore_parts_differ")
             for node in (a, b):
-                node.close()
+                node.process.kill()
+                node.process.wait()
+                node.process = None
 
         restore(a, "later", "1/3")
         check_refusal("node b has no part")
@@ -230,10 +232,11 @@ class partial_backup_test(unittest.TestCase):
         check_refusal("both have part 1/3")
 
         restore(c, "later", "3/3")
-        with closing(Node(c.folder, SETTINGS)) as alone:
-            alone.spawn()
-            self.assertEqual(alone.process.wait(TIMEOUT_S), 1)
-            self.assertIn("restored_part", alone.log)
+        alone = Node(c.folder, SETTINGS)
+        alone.spawn()
+        self.addCleanup(alone.process.kill)
+        self.assertEqual(alone.process.wait(TIMEOUT_S), 1)
+        self.assertIn("restored_part", alone.log)
         restore(b, "later", "2/3")
         check_transfers(self.start(cluster)[2])
 

@@ -39,6 +39,31 @@ duration thinning_rest(const retention_options& retention) {
   return std::clamp<duration>(retention.way_back / 2, std::chrono::seconds{1}, std::chrono::minutes{10});
 }
 
+/// Learners would copy a restored log before the membership says that they need not, and may have no room for it.
+bool begins_without_learners(const cluster_options& cluster) {
+  return cluster.founds_partial && cluster.founded.history != 0;
+}
+
+replication::configuration founding_voters(storage::shard_id shard, const charter& founded) {
+  auto group = bootstrap_members(shard, founded);
+  std::erase_if(group.servers, [](const auto& member) { return member.role != replication::server_role::voter; });
+  return group;
+}
+
+/// The first membership is written only once a node has all shards or their feeds, so the feeds must begin before it.
+membership::view_ptr placement_of(const membership::view_ptr& known, const cluster_options& cluster) {
+  if (known->version > 0 || !begins_without_learners(cluster)) return known;
+  auto first = std::make_shared<membership::view>(*known);
+  first->state.partial = true;
+  for (storage::shard_id shard; shard.value < first->state.shards.size(); shard = shard.next()) {
+    auto& voters = first->state.shards[shard.value].voters;
+    // The founder with the log takes the last place if it has none.
+    if (const auto bringer = history_founder(cluster.founded, shard).value; std::ranges::count(voters, bringer) == 0)
+      voters.back() = bringer;
+  }
+  return first;
+}
+
 }  // namespace
 
 shard_actor::environment node::parts::environment_of(storage::shard_id shard) {
@@ -64,10 +89,8 @@ shard_actor::environment node::parts::environment_of(storage::shard_id shard) {
   around.standing = standings[shard.value].get();
   if (founded_by(cluster.founded, cluster.self.node))
     around.beginning = {bootstrap_members(shard, cluster.founded), history_founder(cluster.founded, shard)};
-  // Learners would copy a restored log before the membership says that they need not, and may have no room for it.
-  if (around.beginning && around.beginning->history.value != 0 && cluster.founds_partial)
-    std::erase_if(around.beginning->founders.servers,
-                  [](const replication::server& member) { return member.role != replication::server_role::voter; });
+  if (around.beginning && begins_without_learners(cluster))
+    around.beginning->founders = founding_voters(shard, cluster.founded);
   return around;
 }
 
@@ -129,7 +152,8 @@ void node::parts::spawn_shards() {
   followers.push_back(system.spawn<cursor_announcer>(deployments_of(), *links, integrity));
   links->watch(followers.back());
   who->follow([this, announcer = followers.back()](const membership::view_ptr& now) {
-    for (const auto& shard : mailer.shards) caf::anon_send(shard, members_changed{now});
+    const auto placed = placement_of(now, *options.cluster);
+    for (const auto& shard : mailer.shards) caf::anon_send(shard, members_changed{placed});
     caf::anon_send(announcer, members_changed{now});
   });
   followers.push_back(system.spawn<membership_keeper>(

@@ -135,10 +135,8 @@ void shard_member::on_members(const membership::view& now) {
   if (!wished) return;
   replica_.prefer(wished->voters.empty() ? node_id{} : node_id{wished->voters.front()});
   // Until the log says something, the group is as it was founded.
-  if (now.version > 0) {
-    seats_.on_wish(*std::move(wished));
-    note_placement(now.state);
-  }
+  if (now.version > 0) seats_.on_wish(*std::move(wished));
+  if (now.version > 0 || now.state.partial) note_placement(now.state);
   expect_ticks();
 }
 

@@ -104,7 +104,7 @@ class partial_backup_test(unittest.TestCase):
         serving = threading.Event()
         serving.set()
         with Client(nodes[0], serving) as client:
-            ids = [event["id"].split("-") for event in all_events(client)[0]]
+            ids = [event["eventId"].split("-") for event in all_events(client)[0]]
         self.assertEqual(len({parts[2] for parts in ids if len(parts) == 3}), 1, "all shards have one new epoch")
 
     @long_only

@@ -50,7 +50,7 @@ class node_source final : public log_source {
   const event_log& events_;
   const stamp_tracker& stamps_;
   const cut_closer close_;
-  shard_calls* calls_ = nullptr;  ///< null if the node is alone, and so holds every shard
+  shard_calls* calls_ = nullptr;              ///< null if the node is alone, and so holds every shard
   const shard_holdings* holdings_ = nullptr;  ///< likewise
 };
 

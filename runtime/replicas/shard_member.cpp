@@ -58,9 +58,10 @@ shard_member::shard_member(storage::shard_id shard, std::uint64_t seed, const cl
                 .tell = [this](node_id to, const frames::content& what) { place_.links.send(to, shard_, what); },
                 .on_peer_differs = [this](node_id peer) { peer_cursors_.revert(peer); },
                 .try_hold = [this] { return try_hold(); },
-                .on_applied = [this](storage::log_index index) {
-                  if (!is_fed()) place_.log.holdings().advance(shard_, index);
-                }},
+                .on_applied =
+                    [this](storage::log_index index) {
+                      if (!is_fed()) place_.log.holdings().advance(shard_, index);
+                    }},
                place.group),
       seats_(replica_reconciler::environment{
           .self = place_.self,

@@ -3,6 +3,7 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 
@@ -11,6 +12,10 @@
 
 namespace bv::storage {
 class journal;
+}
+
+namespace bv::runtime {
+class shard_calls;
 }
 
 namespace bv::runtime::region {
@@ -36,12 +41,26 @@ class import_search {
   /// The next search of each entity starts at the time of its record.
   void reset() { searched_.clear(); }
 
+  /// Lets nodes that do not hold a shard search this node's log. The references must stay valid until the node stops.
+  static void serve(shard_calls& calls, event_log& events, storage::journal& journal);
+  /// As contains(), on a replica of the entity's shard. Does not block, and calls `done` on any thread.
+  /// Errors: those of shard_calls::call().
+  void ask_replica(shard_calls& calls, const entity_key& entity, const import_record& record, std::uint64_t version,
+                   std::function<void(result<bool>)> done) const;
+
  private:
   static constexpr std::uint64_t page_events_max = 1024;
 
+  /// What identifies an import in the log.
+  struct wanted_import {
+    timestamp at;
+    bytes_view first_payload;
+    std::string command_id;
+  };
+
   result<std::vector<logged_event>> read(const entity_key& entity, std::uint64_t after, std::uint64_t through);
   result<std::uint64_t> version_before(const entity_key& entity, timestamp time, std::uint64_t version);
-  result<std::optional<std::uint64_t>> find(const entity_key& entity, const import_record& record,
+  result<std::optional<std::uint64_t>> find(const entity_key& entity, const wanted_import& wanted,
                                             std::optional<std::uint64_t> after, std::uint64_t version);
   result<bool> has_command(const logged_event& event, const std::string& command_id);
 

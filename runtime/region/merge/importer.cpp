@@ -7,6 +7,7 @@
 #include "runtime/entities/decided_events.hpp"
 #include "runtime/handler_fault.hpp"
 #include "runtime/refusal.hpp"
+#include "runtime/shard_of.hpp"
 
 namespace bv::runtime::region {
 
@@ -42,9 +43,17 @@ void importer::begin(slot& entry) {
 void importer::on_version(std::uint64_t position, const result<receipt>& response) {
   if (!response) return on_response(position, response);
   auto& entry = slot_at(position);
-  const auto imported = search_.contains(entry.request.entity, entry.record, response->version, entry.searched);
+  const auto& entity = entry.request.entity;
+  if (!env_.calls || env_.events.holds(shard_of(entity, env_.events.shard_count())))
+    return on_searched(position, *response, search_.contains(entity, entry.record, response->version, entry.searched));
+  search_.ask_replica(
+      *env_.calls, entity, entry.record, response->version,
+      env_.executor.bind<result<bool>>(std::bind_front(&importer::on_searched, this, position, *response)));
+}
+
+void importer::on_searched(std::uint64_t position, const receipt& version, const result<bool>& imported) {
   if (!imported) return on_response(position, failure(imported.error()));
-  *imported ? on_response(position, response) : send(entry);
+  *imported ? on_response(position, version) : send(slot_at(position));
 }
 
 void importer::send(slot& entry) {

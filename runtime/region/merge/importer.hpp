@@ -43,6 +43,7 @@ class importer {
     const clock& time;
     merge_executor executor;
     note_handler notes;
+    shard_calls* calls = nullptr;  ///< set if the node may lack shards
   };
 
   struct source {
@@ -73,6 +74,7 @@ class importer {
   slot& slot_at(std::uint64_t position);
   void begin(slot& entry);
   void on_version(std::uint64_t position, const result<receipt>& response);
+  void on_searched(std::uint64_t position, const receipt& version, const result<bool>& imported);
   void send(slot& entry);
   void on_response(std::uint64_t position, const result<receipt>& response);
   bool on_failure(const slot& entry, const error& why);

@@ -63,7 +63,7 @@ struct merger::parts final : gateway, std::enable_shared_from_this<parts> {
   bool post(std::function<void()> action, duration delay = {});
   merge_executor executor();
   importer::environment import_environment() {
-    return {*primary, main->events(), *journal, time, executor(), options.notes};
+    return {*primary, main->events(), *journal, time, executor(), options.notes, main->calls()};
   }
 
   void find_progress();
@@ -308,6 +308,7 @@ void merger::start(node& main, storage::journal& journal, node* local, gateway& 
   parts_->journal = &journal;
   parts_->local = local;
   parts_->primary = &primary;
+  if (auto* const calls = main.calls()) import_search::serve(*calls, main.events(), journal);
   parts_->post([self = parts_.get()] {
     self->backlog.emplace(self->backlog_cell, self->import_environment(), self->backlog_count,
                           self->seed_for("backlog"));

@@ -9,3 +9,6 @@ if has_all_apps
   test('e2e scale growth_test', python, args: files('growth_test.py'), suite: ['e2e', 'rounds'], depends: bv, timeout: 1200,
     env: e2e_environment + {'PYTHONPATH': ':'.join(growth_path)})
 endif
+foreach name : ['partial_backup_test', 'partial_region_test']
+  test('scale ' + name, python, args: files(name + '.py'), suite: ['e2e', 'rounds'], depends: bv, env: e2e_environment, timeout: 1800)
+endforeach

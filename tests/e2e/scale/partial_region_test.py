@@ -50,6 +50,8 @@ class partial_region_test(unittest.TestCase):
         east.wait_for_role("follower")
         check_transfers(west.first)
         self.check_followed(west, east)
+        for node in east.nodes + west.nodes:
+            self.assertNotIn("region_history_differs", node.log)
 
     @long_only
     def test_the_drill_reports_exactly_the_commands_that_a_partial_primary_lost(self):

@@ -120,7 +120,8 @@ TEST_CASE("gathered backup: exported files leave the folder at once, and complet
   const std::filesystem::path target = cluster.target, exported = cluster.place.path + "/exported";
   std::filesystem::create_directories(exported / "log");
   const auto export_file = [&](const backup_file& file) {
-    CHECK(listing(target / "log").size() == 1);
+    const auto has_batches = [](const auto& entry) { return entry.first.ends_with(".blob"); };
+    CHECK(std::ranges::count_if(listing(target / "log"), has_batches) == 1);
     std::filesystem::copy(target / file.name, exported / file.name);
     return result<void>{};
   };

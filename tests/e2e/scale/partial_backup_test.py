@@ -1,19 +1,22 @@
 """Backups of a cluster whose shards are on their replicas only, and restores onto other numbers of nodes."""
 # covers: runtime/mirror/replica_calls.cpp
+import json
 import os
 import shutil
+import subprocess
 import threading
 import time
 import unittest
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing, contextmanager
-from datetime import datetime, timezone
+from datetime import datetime, timedelta, timezone
 from pathlib import Path
 from unittest import mock
 
 from archive_rounds import Transfers, wait_until_archived
 from backup_cut_rounds import SETTINGS, SHARDS, check_transfers, fund_wallets
 from backup_test import admin, all_events, said
-from bv_node import Node, eventually, long_only, temporary_folder
+from bv_node import Node, binary, eventually, long_only, temporary_folder
 from cluster import Cluster
 from metrics_test import metrics_of
 from mock_s3 import ACCESS_KEY_ID, BUCKET, SECRET_ACCESS_KEY, MockS3
@@ -74,6 +77,20 @@ class partial_backup_test(unittest.TestCase):
             said("restore", "--from", backup, "--data-dir", data_of(node), *options)
             yield node.start()
 
+    def add_lamps(self, node):
+        """About 16 MB of batches, which compress to half of that."""
+        with node.connect() as connection:
+            for number in range(4000):
+                created = connection.request("POST", f"/api/actors/product/LAMP-{number}/create", lamp(f"LAMP-{number}"), "admin")
+                self.assertTrue(created.ok, created.body)
+
+    def check_cut(self, backup):
+        """No shard has a batch that is stamped after the cut."""
+        manifest = json.loads((backup / "manifest.json").read_text())
+        newest_ns = max(int(shard["stamp"]) for shard in manifest["chain"]["shards"])
+        cut = datetime.fromisoformat(manifest["cut"]["time"])
+        self.assertLessEqual(newest_ns // 1000, (cut - datetime.fromtimestamp(0, timezone.utc)) // timedelta(microseconds=1))
+
     def back_up_under_load(self, nodes, backup):
         """Returns the number of transfers, and a time, from before the backup."""
         with self.transfers.running(nodes):
@@ -82,6 +99,10 @@ class partial_backup_test(unittest.TestCase):
             self.wait_for_transfers()
             acknowledged = self.transfers.count()
             made = said("--data-dir", data_of(nodes[3]), "backup", "--to", backup)
+            for node in nodes:
+                with temporary_folder() as folder:
+                    said("--data-dir", data_of(node), "backup", "--to", folder)
+                    self.check_cut(Path(folder))
         self.assertTrue(made["consistent_cut"])
         self.assertEqual(said("verify", "--from", backup)["events"], made["events"])
         return acknowledged, moment
@@ -165,10 +186,7 @@ class partial_backup_test(unittest.TestCase):
                      "AWS_ACCESS_KEY_ID": ACCESS_KEY_ID, "AWS_SECRET_ACCESS_KEY": SECRET_ACCESS_KEY}
         self.enterContext(mock.patch.dict(os.environ, variables))
         source, nodes = self.source(**variables)
-        with nodes[0].connect() as connection:
-            for number in range(4000):
-                created = connection.request("POST", f"/api/actors/product/LAMP-{number}/create", lamp(f"LAMP-{number}"), "admin")
-                self.assertTrue(created.ok, created.body)
+        self.add_lamps(nodes[0])
         staging, staged = data_of(nodes[1]) / "backup-upload", []
         storage.intercept = lambda method, key: staged.append(sum(file.stat().st_size for file in staging.glob("**/*.blob")))
         made = said("--data-dir", data_of(nodes[1]), "backup", "--to", url)
@@ -180,6 +198,27 @@ class partial_backup_test(unittest.TestCase):
         with self.restored_node(made["folder"], "--work-dir", self.folder) as node:
             check_transfers(node)
             self.assertTrue(node.request("GET", "/api/actors/product/LAMP-3999", user="admin").ok)
+
+    @long_only
+    def test_a_backup_continues_while_shards_move_and_a_replica_is_lost(self):
+        source, nodes = self.source()
+        self.add_lamps(nodes[0])
+        backup = self.folder / "backup"
+        with ThreadPoolExecutor(1) as pool:
+            made = pool.submit(said, "--data-dir", data_of(nodes[0]), "backup", "--to", backup, "--rate-mb", 1)
+            eventually("the backup has begun", (backup / "work").exists)
+            known = len(nodes[0].log)
+            draining = subprocess.Popen([binary(), "admin", "--data-dir", data_of(nodes[1]), "drain", "a"], stdout=subprocess.DEVNULL)
+            self.addCleanup(draining.wait)
+            self.addCleanup(draining.kill)
+            eventually("the node that makes the backup gives a shard up", lambda: "has removed its copy" in nodes[0].log[known:], TIMEOUT_S)
+            nodes[2].kill()
+            self.assertTrue(made.result()["consistent_cut"])
+        source.close()
+        with self.restored_node(backup) as node:
+            check_transfers(node)
+            for number in range(0, 4000, 97):
+                self.assertTrue(node.request("GET", f"/api/actors/product/LAMP-{number}", user="admin").ok)
 
     @long_only
     def test_a_backup_fails_without_a_shard_and_needs_no_quorum_as_it_is(self):

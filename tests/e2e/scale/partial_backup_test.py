@@ -3,7 +3,6 @@
 import json
 import os
 import shutil
-import subprocess
 import threading
 import time
 import unittest
@@ -16,7 +15,7 @@ from unittest import mock
 from archive_rounds import Transfers, wait_until_archived
 from backup_cut_rounds import SETTINGS, SHARDS, check_transfers, fund_wallets
 from backup_test import admin, all_events, said
-from bv_node import Node, binary, eventually, long_only, temporary_folder
+from bv_node import Node, eventually, long_only, temporary_folder
 from cluster import Cluster
 from metrics_test import metrics_of
 from mock_s3 import ACCESS_KEY_ID, BUCKET, SECRET_ACCESS_KEY, MockS3
@@ -208,9 +207,7 @@ class partial_backup_test(unittest.TestCase):
             made = pool.submit(said, "--data-dir", data_of(nodes[0]), "backup", "--to", backup, "--rate-mb", 1)
             eventually("the backup has begun", (backup / "work").exists)
             known = len(nodes[0].log)
-            draining = subprocess.Popen([binary(), "admin", "--data-dir", data_of(nodes[1]), "drain", "a"], stdout=subprocess.DEVNULL)
-            self.addCleanup(draining.wait)
-            self.addCleanup(draining.kill)
+            admin("--data-dir", data_of(nodes[1]), "drain", "a", "--no-wait")
             eventually("the node that makes the backup gives a shard up", lambda: "has removed its copy" in nodes[0].log[known:], TIMEOUT_S)
             nodes[2].kill()
             self.assertTrue(made.result()["consistent_cut"])

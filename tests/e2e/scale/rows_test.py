@@ -54,6 +54,10 @@ def buy(node: Node, buyer: str, order: str) -> None:
     eventually("the cart is free", lambda: not must(node, "GET", "/api/cart", user=buyer).json["lines"], 30)
 
 
+def states_of_read_models(node: Node) -> set[str]:
+    return {model["state"] for model in must(node, "GET", "/api/cluster/read-models").json["items"]}
+
+
 def pages(node: Node, path: str, user: str) -> list[Any]:
     """All pages of a list, or one response. The lag differs between nodes."""
     found: list[Any] = []
@@ -99,14 +103,16 @@ class rows_test(unittest.TestCase):
                  "invoices?limit=7", f"invoices/{invoice}", "reports/sales", "reports/sales?by=product", "reports/tax",
                  "reports/orders.csv", "reports/invoices.csv", "reports/payments.csv", "sagas?limit=7", "deadletters",
                  "sagas?limit=5&status=completed&definition=checkout", "payments/transfers/to-repay", "items?limit=4",
-                 f"bv/day-end/check?begins=2020-01-01T00:00:00Z&ends=2200-01-01T00:00:00Z&limit=10"]
+                 "bv/day-end/check?begins=2020-01-01T00:00:00Z&ends=2200-01-01T00:00:00Z&limit=10"]
         queries = [(f"/api/{path}", "boss") for path in staff]
         queries += [(f"{BASE}/devices?limit=2", "boss"), (f"{BASE}/last-seen?" + "&".join(f"devices={id}" for id in IDS), "boss")]
         for buyer, order in zip(BUYERS, ORDERS):
-            queries += [(f"/api/{path}", buyer) for path in ("orders/me?limit=4", "payments?limit=4", f"orders/{order}/invoice", f"items/{buyer}?limit=4")]
+            own = ("orders/me?limit=4", "payments?limit=4", f"orders/{order}/invoice", f"items/{buyer}?limit=4")
+            queries += [(f"/api/{path}", buyer) for path in own]
         for user in IDS:
             queries += [(f"/api/accounts/{user}/{path}", user) for path in ("statement?limit=2", "days")]
-            queries += [(f"{BASE}/devices/{user}/{path}", "boss") for path in ("series", f"points?{EVERYTHING}", f"buckets?{EVERYTHING}&step=9999h", "rejections")]
+            of_device = ("series", f"points?{EVERYTHING}", f"buckets?{EVERYTHING}&step=9999h", "rejections")
+            queries += [(f"{BASE}/devices/{user}/{path}", "boss") for path in of_device]
             queries += [(f"/api/catalog/pictures/{user}/file", "boss"), (f"{CHAT}/rooms/{user}/messages/m/picture", "boss")]
         return queries
 
@@ -123,7 +129,7 @@ class rows_test(unittest.TestCase):
         report = cluster.wait_until_placed()
         for node in nodes:
             eventually("the table is tagged", lambda: "orders_by_customer has been rebuilt" in node.log, 60)
-            eventually("no read model is rebuilding", lambda: {model["state"] for model in must(node, "GET", "/api/cluster/read-models").json["items"]} == {"running"}, 60)
+            eventually("no read model is rebuilding", lambda: states_of_read_models(node) == {"running"}, 60)
         for name, node in cluster.nodes.items():
             for query in queries:
                 self.assertEqual(pages(node, *query), expected[query], (name, query))

@@ -1,0 +1,299 @@
+"""Five nodes that hold only their own shards: each of them serves every reader of the log."""
+# covers: runtime/inspection/stored_reads.cpp, runtime/stored_data/replica_reports.cpp
+# covers: runtime/node/expiry/retention_runner_remote.cpp
+import re
+import shutil
+import subprocess
+import unittest
+from contextlib import ExitStack, closing, suppress
+from hashlib import sha256
+from pathlib import Path
+
+import membership_streams as streams
+from bv_node import binary, eventually, hosting, temporary_folder
+from caf_clients import gateway_settings
+from checked import Checked, bearer, code_of
+from cluster import Cluster, at_rest
+from event_stream import Stream
+from mock_service import MockService
+
+NAMES, SHARDS = tuple("abcde"), 5
+TRACE_ID = "4bf92f3577b34da6a3ce929d0e0e4736"
+DOMAIN = """
+aggregate("diary", {
+  state = {text = "text"}, commands = {write = {text = "text"}, close = {}},
+  events = {wrote = {text = "text"}, closed = {deletes = true}},
+  decide = function(state, command) return command[1] == "close" and {"closed"} or {"wrote", text = command.text} end,
+  evolve = function(state, event) state.text = event.text or "" end})
+view("diaries", {
+  row = {id = "text", text = "text"}, handles_deletion = true,
+  on = {["diary.wrote"] = function(event, rows, meta) rows:put({meta.id}, {id = meta.id, text = event.text}) end,
+        ["diary.closed"] = function(event, rows, meta) rows:remove({meta.id}) end},
+  queries = {list_diaries = {route = "/api/diaries", ask = function(query, rows) return rows:page({}) end}}})
+
+saga("part", {input = {}, run = function(run) run:call(to("diary", "of-" .. run.id, {"write", text = "done"})) end})
+saga("job", {input = {}, run = function(run) run:call(to_saga("part", run.id, {})) end})
+saga("waiter", {input = {}, run = function(run)
+  run:call(to_saga("part", run.id, {}))
+  run:wait("go")
+end})
+"""
+
+
+def read_until(stream, markers):
+    text = ""
+    while not all(marker in text for marker in markers):
+        piece = next(stream, None)
+        assert piece is not None, f"the stream ended before {markers}: {text}"
+        text += piece
+    return text
+
+
+class PartialCluster:
+    settings: dict = {}
+    headers: dict = {}
+
+    @classmethod
+    def setUpClass(cls):
+        cls.folder = Path(cls.enterClassContext(temporary_folder()))
+        (cls.folder / "domain.lua").write_text(DOMAIN)
+        settings = {**hosting(), "BV_LUA_FILES": cls.folder / "domain.lua", **cls.settings}
+        cls.cluster = cls.enterClassContext(closing(Cluster(cls.folder, SHARDS, NAMES, settings=settings, copies="replicas")))
+        cls.prepare()
+        cls.nodes = cls.cluster.start().nodes
+        cls.holders = [set(shard["holders"]) for shard in cls.cluster.report()["shards"]]
+
+    @classmethod
+    def prepare(cls):
+        pass
+
+    def get(self, name, path):
+        return self.nodes[name].request("GET", path, user=None if self.headers else "ada", headers=self.headers)
+
+    def post(self, name, path, body, key=None, headers=None):
+        return self.nodes[name].request("POST", path, body, None if self.headers else "ada", key, self.headers | (headers or {}))
+
+    def write(self, diary, text, **options):
+        response = self.post("a", f"/api/actors/diary/{diary}/write", {"text": text}, **options)
+        self.assertTrue(response.ok, response.body)
+
+    def start_run(self, saga, business_id):
+        response = self.post("a", f"/api/bv/sagas/{saga}-{business_id}/start", {"definition": saga})
+        self.assertTrue(response.ok, response.body)
+
+    def shard_of(self, entity):
+        return int(self.get("a", f"/api/actors/{entity}/events").json["items"][0]["eventId"].split("-")[0])
+
+    def diary_per_shard(self, prefix, text="first"):
+        """Writes to new diaries until each shard has one. Returns the first of each shard, and all of them."""
+        by_shard, written = {}, []
+        while len(by_shard) < SHARDS:
+            written.append(f"{prefix}-{len(written)}")
+            self.write(written[-1], text)
+            by_shard.setdefault(self.shard_of(f"diary/{written[-1]}"), written[-1])
+        return by_shard, written
+
+    def kill_holders(self, shard):
+        """Returns the names of the other nodes."""
+        def revive():
+            for name in self.holders[shard]:
+                self.nodes[name].spawn()
+            for node in self.nodes.values():
+                node.wait_until_ready()
+
+        self.addCleanup(revive)
+        for name in self.holders[shard]:
+            self.nodes[name].kill()
+        return sorted(set(NAMES) - self.holders[shard])
+
+
+class protocols_test(PartialCluster, unittest.TestCase):
+    settings = {"BV_ACCESS_URL": "http://localhost", "BV_MQTT_ENABLED": "true", "BV_OUTBOUND_ALLOWED_NETWORKS": "127.0.0.1/32"}
+
+    @classmethod
+    def prepare(cls):
+        subprocess.run([binary(), "access", "init", cls.folder / "access.keys"], check=True, capture_output=True)
+        for name, member in cls.cluster.nodes.items():
+            cls.cluster.nodes[name] = Checked.at(member.folder, member.settings | gateway_settings())
+            shutil.copy(cls.folder / "access.keys", member.folder)
+
+    @classmethod
+    def setUpClass(cls):
+        super().setUpClass()
+        for node in cls.nodes.values():
+            eventually("the node accepts keys", lambda: node.bv("access", "key", "probe", "--role", "admin").returncode == 0)
+        cls.token = cls.nodes["a"].key("ada", "--role", "admin")
+        cls.headers = bearer(cls.token)
+
+    def cursor(self):
+        page = {"atEnd": False, "cursor": ""}
+        self.get("a", "/api/diaries")  # a consistent query makes the node catch up
+        while not page["atEnd"]:
+            page = self.get("a", f"/api/events?limit=1000&after={page['cursor']}").json
+        return page["cursor"]
+
+    def same_on_all_nodes(self, ask):
+        """Returns the response, without the name of the node that has rendered it."""
+        responses = {name: ask(name) for name in NAMES}
+        texts = {name: (response.status, re.sub(r'"producer":"[^"]*"', '"producer":""', response.body.decode())) for name, response in responses.items()}
+        self.assertEqual(texts, dict.fromkeys(NAMES, texts["a"]))
+        return responses["a"]
+
+    def test_every_route_gives_the_response_of_a_holder(self):
+        after = self.cursor()
+        diaries, written = self.diary_per_shard("route")
+        for diary in diaries.values():
+            self.write(diary, "second", key="once", headers={"traceparent": f"00-{TRACE_ID}-00f067aa0ba902b7-01"})
+
+        def get(path):
+            return self.same_on_all_nodes(lambda name: self.get(name, path))
+
+        for diary in diaries.values():
+            path = f"/api/actors/diary/{diary}"
+            self.assertEqual(get(path).json["text"], "second")
+            for history in ("/events", "/events?consistency=stale", "/events/newest"):
+                self.assertEqual(len(get(path + history).json["items"]), 2)
+            self.assertIn(b"first", get(path + "/versions/1").body)
+            self.assertEqual(code_of(get(path + "/versions/3")), "version_unknown")
+            trial = self.same_on_all_nodes(lambda name: self.post(name, path + "/write/try", {"text": "third"}))
+            self.assertIn(b"third", trial.body)
+            reused = self.same_on_all_nodes(lambda name: self.post(name, path + "/write/try", {"text": "third"}, "once"))
+            self.assertIn(b"command_id_reused", reused.body)
+            for name in NAMES:
+                self.assertEqual(len(self.get(name, f"/api/events?entity=diary/{diary}&after={after}").json["items"]), 2)
+        self.assertEqual(get("/api/actors/diary/never/events").status, 404)
+        listed = get("/api/actors/diary?prefix=route-&with=state&limit=100").json["items"]
+        self.assertEqual([row["id"] for row in listed], sorted(written))
+        self.assertEqual(get("/api/actors/diary?prefix=route-&limit=2").json["items"][1]["id"], sorted(written)[1])
+        for name in NAMES:
+            self.assertEqual(len(self.get(name, f"/api/traces/{TRACE_ID}").json["items"]), SHARDS)
+            self.assertEqual(len(self.get(name, f"/api/events?type=diary&limit=1000&after={after}").json["items"]), len(written) + SHARDS)
+
+    def test_a_run_has_the_same_timeline_and_scenario_on_every_node(self):
+        self.start_run("job", "t")
+        self.nodes["a"].wait_for_field("/api/sagas/job-t", "status", "completed", headers=self.headers)
+        for part in ("timeline", "scenario"):
+            response = self.same_on_all_nodes(lambda name: self.get(name, f"/api/bv/sagas/job-t/{part}"))
+            self.assertIn(b"part", response.body)
+            self.assertTrue(response.ok, response.body)
+
+    def test_every_protocol_streams_old_and_new_events_of_all_shards(self):
+        after = self.cursor()
+        diaries, _ = self.diary_per_shard("stream")
+        for shard, diary in diaries.items():
+            self.write(diary, f"<<old{shard}>>")
+        with ExitStack() as stack:
+            subscriptions = []
+            for name, node in self.nodes.items():
+                remote = next(shard for shard in diaries if name not in self.holders[shard])
+                subscriptions += [(name, way, list(diaries), way(stack, node, self.token, "", after, "diary")) for way in streams.BY_TYPE]
+                subscriptions += [(name, way, [remote], way(stack, node, self.token, diaries[remote], after, "diary")) for way in streams.BY_ENTITY]
+            for shard, diary in diaries.items():
+                self.write(diary, f"<<new{shard}>>")
+            for name, way, shards, stream in subscriptions:
+                with self.subTest(node=name, protocol=way.__name__, shards=shards):
+                    text = read_until(stream, [f"<<new{shard}>>" for shard in shards])
+                    for shard in shards:
+                        self.assertEqual(re.findall(rf"<<(\w+){shard}>>", text), ["old", "new"])
+
+    def test_a_webhook_gets_the_events_of_all_shards(self):
+        receiver = self.enterContext(closing(MockService()))
+        created = self.post("a", "/api/webhooks", {"url": receiver.url, "events": ["diary"]})
+        self.assertTrue(created.ok, created.body)
+        _, written = self.diary_per_shard("hook")
+        delivered = lambda: {match for request in receiver.requests for match in re.findall(r"diary/(hook-\d+)", request.body.decode())}
+        eventually("all events are delivered", lambda: delivered() == set(written))
+        for name in NAMES:
+            eventually("no lag remains", lambda: self.get(name, "/api/webhooks").json["items"][0]["lagEvents"] == 0)
+        self.assertTrue(self.nodes["a"].request("DELETE", f"/api/webhooks/{created.json['id']}", headers=self.headers).ok)
+
+    def test_a_revoked_key_fails_on_every_node(self):
+        issued = self.nodes["a"].told("access", "key", "bob", "--role", "admin")
+        status_at = lambda node: node.request("GET", "/api/diaries", headers=bearer(issued["key"])).status
+        self.assertEqual([status_at(node) for node in self.nodes.values()], [200] * len(NAMES))
+        self.assertTrue(self.post("a", f"/api/actors/apikey/{issued['id']}/revoke", {}).ok)
+        for node in self.nodes.values():
+            eventually("the key is rejected", lambda: status_at(node) == 401, 10)
+
+    def test_a_cached_key_is_not_trusted_while_its_shard_is_down(self):
+        issued = self.nodes["a"].told("access", "key", "eve", "--role", "admin")
+        status_at = lambda name: self.nodes[name].request("GET", "/api/diaries?consistency=stale", headers=bearer(issued["key"])).status
+        self.assertEqual([status_at(name) for name in NAMES], [200] * len(NAMES))
+        for name in self.kill_holders(self.shard_of(f"apikey/{issued['id']}")):
+            eventually("the key is looked up again", lambda: status_at(name) == 503, 20)
+
+    def test_a_check_names_the_shards_that_it_has_skipped(self):
+        for name, node in self.nodes.items():
+            report = node.told("admin", "check")
+            skipped = {shard: holders for shard, holders in enumerate(self.holders) if name not in holders}
+            self.assertEqual((report["findings"], report["shards"]), ([], SHARDS - len(skipped)))
+            self.assertEqual({entry["shard"]: set(entry["holders"]) for entry in report["skipped"]}, skipped)
+        self.assertEqual(node.bv("admin", "check").stdout.count("not checked"), len(skipped))
+        refused = node.bv("admin", "check", "--shard", min(skipped))
+        self.assertNotEqual(refused.returncode, 0)
+        self.assertIn("does not hold shard", refused.stderr)
+
+
+class retention_test(PartialCluster, unittest.TestCase):
+    settings = {"BV_RETENTION_KEEP": "saga 1s", "BV_RETENTION_WAY_BACK": "1s", "BV_RUNTIME_REMEMBER_FOR_S": "1"}
+
+    def nodes_with(self, text):
+        found = set()
+        for name, node in self.nodes.items():
+            for file in (node.folder / "data").rglob("*"):
+                with suppress(FileNotFoundError):  # the node has just removed it
+                    if file.is_file() and text.encode() in file.read_bytes():
+                        found.add(name)
+        return found
+
+    def test_a_deleted_entity_leaves_the_files_and_feeds_of_every_node(self):
+        secret = sha256(b"secret").hexdigest()  # compression cannot hide it
+        self.write("gone", secret)
+        for name in sorted(set(NAMES) - self.holders[self.shard_of("diary/gone")]):
+            self.assertIn(secret.encode(), self.get(name, "/api/diaries").body)
+            self.assertEqual(self.nodes[name].stop(), 0)  # writes the rows to its files
+            self.cluster.revive(name)
+        self.assertEqual(self.nodes_with(secret), set(NAMES))
+        self.assertTrue(self.post("a", "/api/actors/diary/gone/close", {}).ok)
+        eventually("no file has the text", lambda: not self.nodes_with(secret), 90, 0.5)
+        for name in NAMES:
+            self.assertNotIn(secret.encode(), self.get(name, "/api/events?type=diary&limit=1000").body)
+            for path in ("", "/events", "/events/newest", "/versions/1"):
+                self.assertEqual(self.get(name, "/api/actors/diary/gone" + path).status, 404, path)
+
+    def test_finished_runs_expire_everywhere_unless_a_run_in_another_shard_needs_them(self):
+        count = 8
+        for number in range(count):
+            self.start_run("waiter", number)
+            self.start_run("job", number)
+        expected = {f"waiter-{number}": "running" for number in range(count)} | {f"part-waiter-{number}": "completed" for number in range(count)}
+        listed = lambda name: {row["id"]: row["status"] for row in self.get(name, "/api/sagas?limit=100").json["items"]}
+        for name in NAMES:
+            eventually("only the runs that are needed are listed", lambda: listed(name) == expected, 60, 0.2)
+        leaders = self.cluster.leaders("a")
+        parent_is_remote = lambda number: leaders[self.shard_of(f"saga/part-waiter-{number}")] not in self.holders[self.shard_of(f"saga/waiter-{number}")]
+        self.assertTrue(any(map(parent_is_remote, range(count))))
+        for number in range(count):
+            self.assertTrue(self.post("a", f"/api/sagas/waiter-{number}/signals/go", {}).ok)
+        for name in NAMES:
+            eventually("all runs expire", lambda: listed(name) == {}, 60, 0.2)
+
+    def test_a_shard_without_replicas_gives_503_and_stalls_no_other_stream(self):
+        diaries, _ = self.diary_per_shard("outage")
+        at_rest(self.cluster)
+        name = self.kill_holders(0)[0]
+        for path in (f"/api/actors/diary/{diaries[0]}{rest}" for rest in ("", "?consistency=stale", "/events", "/events?consistency=stale", "/versions/1")):
+            self.assertEqual(self.get(name, path).status, 503, path)
+        for path in ("/api/actors/diary", "/api/events?limit=1000"):
+            self.assertEqual(self.get(name, path).status, 503, path)
+        url = f"http://127.0.0.1:{self.nodes[name].port}/api/events/stream?after="
+        waiting = self.enterContext(closing(Stream(url, "-H", "X-User: ada")))
+        for shard, diary in diaries.items():
+            if self.holders[shard] - self.holders[0]:
+                with closing(Stream(f"{url}&entity=diary/{diary}", "-H", "X-User: ada")) as stream:
+                    self.assertEqual(stream.next_event_of(f"diary/{diary}")["data"]["payload"], {"text": "first"})
+        self.assertIsNone(waiting.process.poll())
+
+
+if __name__ == "__main__":
+    unittest.main()

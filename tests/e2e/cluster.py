@@ -1,6 +1,7 @@
 """Three real `bv node` processes that form one cluster over TLS, and shoppers that turn to another node when one does not
 answer. What a shopper was told must be in its cart's history: each item once, in its order."""
 import json
+import os
 import random
 import subprocess
 import threading
@@ -23,6 +24,8 @@ class Cluster:
     def __init__(self, folder, shards=8, names=NAMES, program=None, replicas=None, between_seeds=",", settings=None,
                  copies=None, zones=None):
         """`copies="replicas"` founds a partial cluster, by default with three replicas. `zones` maps names to zones."""
+        if os.environ.get("BV_E2E_PARTIAL") and not (copies or replicas or program):
+            copies, replicas = "replicas", 1  # each shard is on one node, so this suits only tests that stop none
         self.folder, self.shards = Path(folder), shards
         self.replicas = replicas or (min(3, len(names)) if copies == "replicas" else len(names))
         self.program, self.copies, self.zones = program, copies, zones or {}

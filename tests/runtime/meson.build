@@ -7,6 +7,7 @@ unit_tests += {'runtime': {'program': 'runtime', 'suite': 'runtime', 'timeout': 
   'sources': files('clock_test.cpp', 'counter.cpp', 'flight_recorder_test.cpp', 'mailed_actor_test.cpp', 'member_world.cpp',
     'metrics_test.cpp', 'random_test.cpp', 'send_all_test.cpp', 'shard_world.cpp', 'user_code_test.cpp', 'shards/shard_rules_test.cpp',
     'entities/aggregate_test.cpp', 'entities/entity_test.cpp', 'entities/remembered_test.cpp', 'log/event_window_test.cpp',
+    'partial/call_coding_test.cpp',
     'log/followers_test.cpp', 'log/log_cursor_test.cpp', 'log/log_thread_test.cpp', 'log/recent_batches_test.cpp',
     'log/retention_test.cpp', 'cluster/features_test.cpp', 'cluster/bootstrap_test.cpp', 'cluster/members_test.cpp',
     'cluster/placement_test.cpp', 'cluster/membership_test.cpp', 'cluster/replica_reconciler_test.cpp', 'cluster/standstill_test.cpp',

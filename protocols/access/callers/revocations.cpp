@@ -84,13 +84,15 @@ void revocations::revoke(const entity_key& entity) {
 
 std::set<storage::shard_id> revocations::stalled_shards(const std::vector<storage::shard_id>& deferred,
                                                         std::chrono::steady_clock::time_point now) {
-  constexpr std::chrono::seconds deferral_max{1};
-  std::erase_if(deferred_since_, [&](const auto& entry) { return std::ranges::count(deferred, entry.first) == 0; });
+  constexpr std::chrono::seconds silence_max{2};
   std::set<storage::shard_id> stalled;
-  for (const auto shard : deferred)
-    if (now - deferred_since_.try_emplace(shard, now).first->second >= deferral_max) stalled.insert(shard);
-  for (storage::shard_id shard{0}; replicas_ && shard.value < log_.shard_count(); shard = shard.next())
-    if (!log_.holds(shard) && replicas_->source_of(shard).value == 0) stalled.insert(shard);
+  for (storage::shard_id shard{0}; shard.value < log_.shard_count(); shard = shard.next()) {
+    const bool is_cut_off = replicas_ && replicas_->source_of(shard).value == 0;
+    if (!is_cut_off && std::ranges::count(deferred, shard) == 0)
+      silent_since_.erase(shard);
+    else if (now - silent_since_.try_emplace(shard, now).first->second >= silence_max)
+      stalled.insert(shard);
+  }
   return stalled;
 }
 

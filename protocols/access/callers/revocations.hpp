@@ -48,7 +48,7 @@ class revocations {
 
   runtime::event_log& log_;
   const runtime::shard_calls* const replicas_;
-  std::map<storage::shard_id, std::chrono::steady_clock::time_point> deferred_since_;  ///< of read_on()'s thread
+  std::map<storage::shard_id, std::chrono::steady_clock::time_point> silent_since_;  ///< of read_on()'s thread
   std::vector<runtime::event_interest> interests_;
   std::mutex guard_;
   std::unordered_map<entity_key, std::weak_ptr<std::atomic<bool>>> flags_;

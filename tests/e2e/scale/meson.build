@@ -12,3 +12,5 @@ endif
 foreach name : ['partial_backup_test', 'partial_region_test']
   test('scale ' + name, python, args: files(name + '.py'), suite: ['e2e', 'rounds'], depends: bv, env: e2e_environment, timeout: 1800)
 endforeach
+test('scale readers_test', python, args: files('readers_test.py'), suite: ['e2e', 'answers'], depends: bv, env: e2e_environment,
+  timeout: 600)

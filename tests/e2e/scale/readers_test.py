@@ -287,10 +287,10 @@ class retention_test(PartialCluster, unittest.TestCase):
         for path in ("/api/actors/diary", "/api/events?limit=1000"):
             self.assertEqual(self.get(name, path).status, 503, path)
         url = f"http://127.0.0.1:{self.nodes[name].port}/api/events/stream?after="
-        waiting = self.enterContext(closing(Stream(url, "-H", "X-User: ada")))
+        waiting = self.enterContext(closing(Stream(url, "-H", "X-User-Id: ada")))
         for shard, diary in diaries.items():
             if self.holders[shard] - self.holders[0]:
-                with closing(Stream(f"{url}&entity=diary/{diary}", "-H", "X-User: ada")) as stream:
+                with closing(Stream(f"{url}&entity=diary/{diary}", "-H", "X-User-Id: ada")) as stream:
                     self.assertEqual(stream.next_event_of(f"diary/{diary}")["data"]["payload"], {"text": "first"})
         self.assertIsNone(waiting.process.poll())
 

@@ -3,8 +3,10 @@
 #include <doctest/doctest.h>
 
 #include <random>
+#include <set>
 
 #include "actors/shop/commerce/contracts/cart.hpp"
+#include "runtime/shard_of.hpp"
 
 namespace bv::edge::test {
 namespace {
@@ -17,8 +19,12 @@ class small_log final : public runtime::event_log, public runtime::gateway {
  public:
   static constexpr std::uint16_t shards = 3;
 
+  static storage::shard_id shard_of(unsigned owner) {
+    return runtime::shard_of(entity_key::trusted(entity_key::default_tenant, "cart", std::to_string(owner)), shards);
+  }
+
   void add(unsigned owner, bool expired) {
-    const storage::shard_id shard{static_cast<std::uint16_t>(owner % shards)};
+    const auto shard = is_pending ? shard_of(owner) : storage::shard_id{static_cast<std::uint16_t>(owner % shards)};
     const timestamp now{std::ssize(all) + 1};
     const auto event = expired ? cart::event(cart::expired{now}) : cart::event(cart::cleared{now});
     all.push_back({shard, storage::event_offset{end(shard).value + 1},
@@ -32,6 +38,8 @@ class small_log final : public runtime::event_log, public runtime::gateway {
   result<runtime::event_page> read(storage::shard_id shard, storage::event_offset after, std::size_t,
                                    std::span<const runtime::event_interest> wanted) override {
     ++reads;
+    read_shards.emplace(shard, !wanted.empty());
+    if (is_pending && is_pending(shard)) return failure(error_kind::unavailable, "log_pending", "it is on its way");
     if (others_dropped && wanted.empty()) return failure(error_kind::not_found, "offset_dropped", "gone");
     runtime::event_page page{.through = after};
     while (page.through < end(shard) && page.through.value < after.value + 3) {
@@ -45,6 +53,7 @@ class small_log final : public runtime::event_log, public runtime::gateway {
     return storage::event_offset{logs_[shard.value].size()};
   }
   std::uint16_t shard_count() const override { return shards; }
+  bool holds(storage::shard_id) const override { return !is_pending; }
   result<std::vector<runtime::logged_event>> history(const entity_key&, std::uint64_t, std::size_t) override {
     return {};
   }
@@ -55,6 +64,9 @@ class small_log final : public runtime::event_log, public runtime::gateway {
 
   std::vector<runtime::logged_event> all;
   std::size_t reads = 0;
+  std::set<std::pair<storage::shard_id, bool>> read_shards;  ///< and whether the read named its interests
+  /// If set, the node holds no shard, and this is asked before each read.
+  std::function<bool(storage::shard_id)> is_pending;
   bool others_dropped = false;  ///< retention has taken events that are no carts'
 
  private:
@@ -140,11 +152,13 @@ struct hall {
 }  // namespace
 
 TEST_CASE("audience: whoever is slow, comes late or comes back hears each event once, in order") {
-  for (unsigned seed = 1; seed <= 100; ++seed) {
+  for (unsigned seed = 1; seed <= 200; ++seed) {
     CAPTURE(seed);
     std::mt19937 draw(seed);
     hall here;
-    here.enter();
+    bool is_flaky = seed > 100;
+    if (is_flaky) here.log.is_pending = [&](storage::shard_id) { return is_flaky && draw() % 4 == 0; };
+    here.enter("", is_flaky ? "cart/2" : "");
     std::vector<std::size_t> came_at{0};
     log_horizon known{ends_of(here.log), ends_of(here.log)};
     for (int step = 0; step < 200; ++step) {
@@ -162,9 +176,14 @@ TEST_CASE("audience: whoever is slow, comes late or comes back hears each event 
         case 3: here.connect(one); break;
         case 4: here.all.greet_the_quiet(); break;
         case 5: known = {known.seen, ends_of(here.log)}; break;
-        default: here.all.turn(known);
+        default:
+          here.all.retry_postponed();
+          here.all.turn(known);
+          if (here.all.is_head_waiting() && draw() % 4 == 0) here.all.release_head();
       }
     }
+    is_flaky = false;
+    here.all.retry_postponed();
     for (auto& one : here.people) here.give_room(one, SIZE_MAX);
     here.settle();
     REQUIRE(here.all.size() == here.people.size());
@@ -185,6 +204,40 @@ TEST_CASE("audience: an event is read and rendered once, and who does not want i
   CHECK(rendered == 1);
   CHECK(here.log.reads == 1);
   CHECK(idle.calls == 0);
+}
+
+TEST_CASE("audience: of other nodes' shards, it reads only what its listeners want") {
+  hall here;
+  here.log.is_pending = [](storage::shard_id) { return false; };
+  const auto& listener = here.enter("", "cart/1");
+  here.settle();
+  for (unsigned owner = 0; owner < 20; ++owner) here.log.add(owner, false);
+  here.settle();
+  CHECK(listener.envelopes.size() == 1);
+  CHECK((here.log.read_shards == std::set{std::pair{small_log::shard_of(1), true}}));
+}
+
+TEST_CASE("audience: a shard that is unavailable stalls only the listeners that need it, and ends none") {
+  hall here;
+  bool is_down = true;
+  here.log.is_pending = [&](storage::shard_id shard) { return is_down && shard == small_log::shard_of(0); };
+  unsigned other = 1;
+  while (small_log::shard_of(other) == small_log::shard_of(0)) ++other;
+  const auto& of_all = here.enter();
+  const auto& unrelated = here.enter("", "cart/" + std::to_string(other));
+  here.settle();
+  here.log.add(0, false);
+  here.log.add(other, false);
+  here.settle();
+  REQUIRE(here.all.is_head_waiting());
+  here.all.release_head();
+  here.settle();
+  CHECK(unrelated.envelopes.size() == 1);
+  CHECK(of_all.envelopes.empty());
+  is_down = false;
+  here.all.retry_postponed();
+  here.settle();
+  CHECK(of_all.envelopes == here.owed_to(of_all, 0));
 }
 
 TEST_CASE("audience: heartbeats leave in batches, and the next round completes the previous one") {

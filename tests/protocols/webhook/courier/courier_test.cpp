@@ -67,6 +67,34 @@ void play_days(courier_world& world, judging_receiver& far) {
 
 }  // namespace
 
+TEST_CASE("courier: a shard whose reads are pending delays no other, and loses nothing") {
+  courier_world world;
+  world.create();
+  world.pass(5s);
+  bool is_down = true;
+  world.log.is_pending = [&](storage::shard_id shard) { return is_down && shard.value == 0; };
+  const auto late = world.happen(0), first = world.happen(1), second = world.happen(2);
+  world.pass(1s);
+  CHECK(world.ids() == id_set{first, second});
+  is_down = false;
+  world.pass(1s);
+  CHECK(world.ids(2) == id_set{late});
+}
+
+TEST_CASE("courier: a new endpoint starts at the same event in a shard that the node does not hold") {
+  for (std::size_t older = 0; older < 20; ++older) {
+    CAPTURE(older);
+    courier_world world;
+    world.log.is_pending = [](storage::shard_id) { return false; };
+    for (std::size_t i = 0; i < older; ++i) world.happen(0);
+    world.now = world.now + 1s;
+    const id_set newer{world.happen(0), world.happen(0), world.happen(0)};
+    world.create();
+    world.pass(5s);
+    CHECK(world.ids() == newer);
+  }
+}
+
 TEST_CASE(
     "courier: through days of outages and crashes each event arrives, in order by entity and the same each time") {
   std::size_t missed = 0;

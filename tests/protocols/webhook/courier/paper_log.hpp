@@ -18,6 +18,8 @@ class paper_log final : public runtime::event_log {
   /// Retention takes all that is older.
   timestamp kept_since;
   bool led = true;
+  /// If set, the node holds no shard, and this is asked before each read.
+  std::function<bool(storage::shard_id)> is_pending;
   /// The log continues from its present end in a new restore epoch.
   void restore(std::uint64_t epoch) {
     restored_at_ = ends_of(*this);
@@ -25,6 +27,7 @@ class paper_log final : public runtime::event_log {
   }
 
   bool led_here(storage::shard_id) const override { return led; }
+  bool holds(storage::shard_id) const override { return !is_pending; }
   std::uint64_t epoch() const override { return epoch_; }
   result<storage::event_offset> end_of_epoch(storage::shard_id shard, std::uint64_t epoch) override {
     return epoch < epoch_ ? restored_at_.offsets[shard.value] : end(shard);
@@ -44,6 +47,7 @@ class paper_log final : public runtime::event_log {
 
   result<runtime::event_page> read_kept(storage::shard_id shard, storage::event_offset after, std::size_t,
                                         std::span<const runtime::event_interest> wanted) override {
+    if (is_pending && is_pending(shard)) return failure(error_kind::unavailable, "log_pending", "it is on its way");
     runtime::event_page page{.through = after};
     for (int count = 0; count < 7 && page.through < end(shard); ++count) {
       const auto& one = shards_[shard.value][page.through.value++];

@@ -24,7 +24,7 @@ aggregate("diary", {
   state = {text = "text"}, commands = {write = {text = "text"}, close = {}},
   events = {wrote = {text = "text"}, closed = {deletes = true}},
   decide = function(state, command) return command[1] == "close" and {"closed"} or {"wrote", text = command.text} end,
-  evolve = function(state, event) state.text = event.text or "" end})
+  evolve = function(state, event) if event[1] == "wrote" then state.text = event.text end end})
 view("diaries", {
   row = {id = "text", text = "text"}, handles_deletion = true,
   on = {["diary.wrote"] = function(event, rows, meta) rows:put({meta.id}, {id = meta.id, text = event.text}) end,
@@ -68,10 +68,10 @@ class PartialCluster:
         pass
 
     def get(self, name, path):
-        return self.nodes[name].request("GET", path, user=None if self.headers else "ada", headers=self.headers)
+        return self.nodes[name].request("GET", path, user=None if self.headers else "boss", headers=self.headers)
 
-    def post(self, name, path, body, key=None, headers=None):
-        return self.nodes[name].request("POST", path, body, None if self.headers else "ada", key, self.headers | (headers or {}))
+    def post(self, name, path, body, headers=None):
+        return self.nodes[name].request("POST", path, body, None if self.headers else "boss", headers=self.headers | (headers or {}))
 
     def write(self, diary, text, **options):
         response = self.post("a", f"/api/actors/diary/{diary}/write", {"text": text}, **options)
@@ -82,7 +82,9 @@ class PartialCluster:
         self.assertTrue(response.ok, response.body)
 
     def shard_of(self, entity):
-        return int(self.get("a", f"/api/actors/{entity}/events").json["items"][0]["eventId"].split("-")[0])
+        history = self.get("a", f"/api/actors/{entity}/events")
+        self.assertTrue(history.ok, history.body)
+        return int(history.json["items"][0]["eventId"].split("-")[0])
 
     def diary_per_shard(self, prefix, text="first"):
         """Writes to new diaries until each shard has one. Returns the first of each shard, and all of them."""
@@ -133,9 +135,9 @@ class protocols_test(PartialCluster, unittest.TestCase):
         return page["cursor"]
 
     def same_on_all_nodes(self, ask):
-        """Returns the response, without the name of the node that has rendered it."""
+        """Returns the response, which may differ only in the node's name and the correlation ID."""
         responses = {name: ask(name) for name in NAMES}
-        texts = {name: (response.status, re.sub(r'"producer":"[^"]*"', '"producer":""', response.body.decode())) for name, response in responses.items()}
+        texts = {name: (response.status, re.sub(r'"(producer|correlationId)":"[^"]*"', "", response.body.decode())) for name, response in responses.items()}
         self.assertEqual(texts, dict.fromkeys(NAMES, texts["a"]))
         return responses["a"]
 
@@ -143,7 +145,7 @@ class protocols_test(PartialCluster, unittest.TestCase):
         after = self.cursor()
         diaries, written = self.diary_per_shard("route")
         for diary in diaries.values():
-            self.write(diary, "second", key="once", headers={"traceparent": f"00-{TRACE_ID}-00f067aa0ba902b7-01"})
+            self.write(diary, "second", headers={"traceparent": f"00-{TRACE_ID}-00f067aa0ba902b7-01"})
 
         def get(path):
             return self.same_on_all_nodes(lambda name: self.get(name, path))
@@ -157,8 +159,6 @@ class protocols_test(PartialCluster, unittest.TestCase):
             self.assertEqual(code_of(get(path + "/versions/3")), "version_unknown")
             trial = self.same_on_all_nodes(lambda name: self.post(name, path + "/write/try", {"text": "third"}))
             self.assertIn(b"third", trial.body)
-            reused = self.same_on_all_nodes(lambda name: self.post(name, path + "/write/try", {"text": "third"}, "once"))
-            self.assertIn(b"command_id_reused", reused.body)
             for name in NAMES:
                 self.assertEqual(len(self.get(name, f"/api/events?entity=diary/{diary}&after={after}").json["items"]), 2)
         self.assertEqual(get("/api/actors/diary/never/events").status, 404)
@@ -168,6 +168,12 @@ class protocols_test(PartialCluster, unittest.TestCase):
         for name in NAMES:
             self.assertEqual(len(self.get(name, f"/api/traces/{TRACE_ID}").json["items"]), SHARDS)
             self.assertEqual(len(self.get(name, f"/api/events?type=diary&limit=1000&after={after}").json["items"]), len(written) + SHARDS)
+
+    def test_a_trial_knows_the_command_ids_of_an_entity_on_every_node(self):
+        ask = lambda node, text, *options: node.bv("ask", "diary/tried", "write", f'{{"text": "{text}"}}', "--id", "once", *options)
+        self.assertEqual(ask(self.nodes["a"], "first").returncode, 0)
+        for node in self.nodes.values():
+            self.assertIn("command_id_reused", ask(node, "other", "--try").stderr)
 
     def test_a_run_has_the_same_timeline_and_scenario_on_every_node(self):
         self.start_run("job", "t")
@@ -198,7 +204,7 @@ class protocols_test(PartialCluster, unittest.TestCase):
 
     def test_a_webhook_gets_the_events_of_all_shards(self):
         receiver = self.enterContext(closing(MockService()))
-        created = self.post("a", "/api/webhooks", {"url": receiver.url, "events": ["diary"]})
+        created = self.post("a", "/api/webhooks", {"url": receiver.url, "events": ["diary"], "secret": "whsec_" + "A" * 43 + "="})
         self.assertTrue(created.ok, created.body)
         _, written = self.diary_per_shard("hook")
         delivered = lambda: {match for request in receiver.requests for match in re.findall(r"diary/(hook-\d+)", request.body.decode())}
@@ -211,7 +217,7 @@ class protocols_test(PartialCluster, unittest.TestCase):
         issued = self.nodes["a"].told("access", "key", "bob", "--role", "admin")
         status_at = lambda node: node.request("GET", "/api/diaries", headers=bearer(issued["key"])).status
         self.assertEqual([status_at(node) for node in self.nodes.values()], [200] * len(NAMES))
-        self.assertTrue(self.post("a", f"/api/actors/apikey/{issued['id']}/revoke", {}).ok)
+        self.assertTrue(self.nodes["a"].request("DELETE", f"/api/keys/{issued['id']}", headers=bearer(issued["key"])).ok)
         for node in self.nodes.values():
             eventually("the key is rejected", lambda: status_at(node) == 401, 10)
 
@@ -219,7 +225,7 @@ class protocols_test(PartialCluster, unittest.TestCase):
         issued = self.nodes["a"].told("access", "key", "eve", "--role", "admin")
         status_at = lambda name: self.nodes[name].request("GET", "/api/diaries?consistency=stale", headers=bearer(issued["key"])).status
         self.assertEqual([status_at(name) for name in NAMES], [200] * len(NAMES))
-        for name in self.kill_holders(self.shard_of(f"apikey/{issued['id']}")):
+        for name in self.kill_holders(self.shard_of(f"bv_apikey/{issued['id']}")):
             eventually("the key is looked up again", lambda: status_at(name) == 503, 20)
 
     def test_a_check_names_the_shards_that_it_has_skipped(self):
@@ -254,7 +260,8 @@ class retention_test(PartialCluster, unittest.TestCase):
             self.assertEqual(self.nodes[name].stop(), 0)  # writes the rows to its files
             self.cluster.revive(name)
         self.assertEqual(self.nodes_with(secret), set(NAMES))
-        self.assertTrue(self.post("a", "/api/actors/diary/gone/close", {}).ok)
+        closed = self.post("a", "/api/actors/diary/gone/close", {})
+        self.assertTrue(closed.ok, closed.body)
         eventually("no file has the text", lambda: not self.nodes_with(secret), 90, 0.5)
         for name in NAMES:
             self.assertNotIn(secret.encode(), self.get(name, "/api/events?type=diary&limit=1000").body)
@@ -287,10 +294,10 @@ class retention_test(PartialCluster, unittest.TestCase):
         for path in ("/api/actors/diary", "/api/events?limit=1000"):
             self.assertEqual(self.get(name, path).status, 503, path)
         url = f"http://127.0.0.1:{self.nodes[name].port}/api/events/stream?after="
-        waiting = self.enterContext(closing(Stream(url, "-H", "X-User-Id: ada")))
+        waiting = self.enterContext(closing(Stream(url, "-H", "X-User-Id: boss")))
         for shard, diary in diaries.items():
             if self.holders[shard] - self.holders[0]:
-                with closing(Stream(f"{url}&entity=diary/{diary}", "-H", "X-User-Id: ada")) as stream:
+                with closing(Stream(f"{url}&entity=diary/{diary}", "-H", "X-User-Id: boss")) as stream:
                     self.assertEqual(stream.next_event_of(f"diary/{diary}")["data"]["payload"], {"text": "first"})
         self.assertIsNone(waiting.process.poll())
 

@@ -10,10 +10,10 @@ from hashlib import sha256
 from pathlib import Path
 
 import membership_streams as streams
-from bv_node import binary, eventually, hosting, temporary_folder
+from bv_node import Node, binary, eventually, hosting, long_only, temporary_folder
 from caf_clients import gateway_settings
 from checked import Checked, bearer, code_of
-from cluster import Cluster, at_rest
+from cluster import Cluster, admin, at_rest
 from event_stream import Stream
 from mock_service import MockService
 
@@ -109,7 +109,7 @@ class PartialCluster:
         return sorted(set(NAMES) - self.holders[shard])
 
 
-class protocols_test(PartialCluster, unittest.TestCase):
+class WithKeys(PartialCluster):
     settings = {"BV_ACCESS_URL": "http://localhost", "BV_MQTT_ENABLED": "true", "BV_OUTBOUND_ALLOWED_NETWORKS": "127.0.0.1/32"}
 
     @classmethod
@@ -127,6 +127,8 @@ class protocols_test(PartialCluster, unittest.TestCase):
         cls.token = cls.nodes["a"].key("ada", "--role", "admin")
         cls.headers = bearer(cls.token)
 
+
+class protocols_test(WithKeys, unittest.TestCase):
     def cursor(self):
         page = {"atEnd": False, "cursor": ""}
         self.get("a", "/api/diaries")  # a consistent query makes the node catch up
@@ -240,7 +242,7 @@ class protocols_test(PartialCluster, unittest.TestCase):
         self.assertIn("does not hold shard", refused.stderr)
 
 
-class retention_test(PartialCluster, unittest.TestCase):
+class WithRetention(PartialCluster):
     settings = {"BV_RETENTION_KEEP": "saga 1s", "BV_RETENTION_WAY_BACK": "1s", "BV_RUNTIME_REMEMBER_FOR_S": "1"}
 
     def nodes_with(self, text):
@@ -252,6 +254,11 @@ class retention_test(PartialCluster, unittest.TestCase):
                         found.add(name)
         return found
 
+    def runs_on(self, name):
+        return {row["id"]: row["status"] for row in self.get(name, "/api/sagas?limit=100").json.get("items", [{"id": "", "status": "failed"}])}
+
+
+class retention_test(WithRetention, unittest.TestCase):
     def test_a_deleted_entity_leaves_the_files_and_feeds_of_every_node(self):
         secret = sha256(b"secret").hexdigest()  # compression cannot hide it
         self.write("gone", secret)
@@ -274,16 +281,15 @@ class retention_test(PartialCluster, unittest.TestCase):
             self.start_run("waiter", number)
             self.start_run("job", number)
         expected = {f"waiter-{number}": "running" for number in range(count)} | {f"part-waiter-{number}": "completed" for number in range(count)}
-        listed = lambda name: {row["id"]: row["status"] for row in self.get(name, "/api/sagas?limit=100").json["items"]}
         for name in NAMES:
-            eventually("only the runs that are needed are listed", lambda: listed(name) == expected, 60, 0.2)
+            eventually("only the runs that are needed are listed", lambda: self.runs_on(name) == expected, 60, 0.2)
         leaders = self.cluster.leaders("a")
         parent_is_remote = lambda number: leaders[self.shard_of(f"saga/part-waiter-{number}")] not in self.holders[self.shard_of(f"saga/waiter-{number}")]
         self.assertTrue(any(map(parent_is_remote, range(count))))
         for number in range(count):
             self.assertTrue(self.post("a", f"/api/sagas/waiter-{number}/signals/go", {}).ok)
         for name in NAMES:
-            eventually("all runs expire", lambda: listed(name) == {}, 60, 0.2)
+            eventually("all runs expire", lambda: self.runs_on(name) == {}, 60, 0.2)
 
     def test_a_shard_without_replicas_gives_503_and_stalls_no_other_stream(self):
         diaries, _ = self.diary_per_shard("outage")
@@ -300,6 +306,85 @@ class retention_test(PartialCluster, unittest.TestCase):
                 with closing(Stream(f"{url}&entity=diary/{diary}", "-H", "X-User-Id: boss")) as stream:
                     self.assertEqual(stream.next_event_of(f"diary/{diary}")["data"]["payload"], {"text": "first"})
         self.assertIsNone(waiting.process.poll())
+
+
+@long_only
+class changes_test(WithRetention, unittest.TestCase):
+    def test_a_node_that_was_down_does_not_list_the_runs_that_were_dropped_meanwhile(self):
+        runs = [f"waiter-{number}" for number in range(10)]
+        for number in range(len(runs)):
+            self.start_run("waiter", number)
+        eventually("the node lists the runs", lambda: len(self.runs_on("e")) == 2 * len(runs))
+        self.assertEqual(self.nodes["e"].stop(), 0)
+        for run in runs:
+            eventually("the signal is accepted", lambda: self.post("a", f"/api/sagas/{run}/signals/go", {}).ok)
+        eventually("all runs expire", lambda: self.runs_on("a") == {}, 60, 0.2)
+        has_records = lambda name: self.get(name, "/api/events?type=saga").status == 200 and self.get(name, "/api/events?type=saga").json["items"]
+        eventually("their records are dropped", lambda: not any(map(has_records, "abcd")), 60, 0.2)
+        self.cluster.revive("e")
+        eventually("the node lists no run", lambda: self.runs_on("e") == {}, 60, 0.2)
+
+    def test_streams_and_erasure_continue_while_shards_move(self):
+        secret = sha256(b"moving").hexdigest()
+        _, written = self.diary_per_shard("moving", secret)
+        with ExitStack() as stack:
+            after = self.get("a", "/api/events?type=diary&limit=1000").json["cursor"]
+            urls = [f"http://127.0.0.1:{node.port}/api/events/stream?type=diary&after={after}" for node in self.nodes.values()]
+            subscriptions = [stack.enter_context(closing(Stream(url, "-H", "X-User-Id: boss", "--max-time", "300"))) for url in urls]
+            drain = stack.enter_context(subprocess.Popen([binary(), "admin", "--data-dir", self.nodes["a"].folder / "data", "drain", "e"], stdout=subprocess.DEVNULL))
+            for diary in written:
+                eventually("it is deleted", lambda: self.post("a", f"/api/actors/diary/{diary}/close", {}).status in (200, 404))
+            self.assertEqual(drain.wait(120), 0)
+            self.write("after-the-move", "last")
+            for stream in subscriptions:
+                seen = []
+                while "diary/after-the-move" not in seen:
+                    seen += [message["data"]["partitionKey"] for message in [stream.next_message()] if "data" in message]
+                self.assertEqual(sorted(seen[:-1]), sorted(f"diary/{diary}" for diary in written))
+        self.assertFalse(any("e" in shard["holders"] for shard in self.cluster.wait_until_placed()["shards"]))
+        eventually("no file has the text", lambda: not self.nodes_with(secret), 90, 0.5)
+
+
+@long_only
+class restored_test(PartialCluster, unittest.TestCase):
+    @classmethod
+    def prepare(cls):
+        source = Node(cls.folder / "source", {**hosting(), "BV_LUA_FILES": cls.folder / "domain.lua", "BV_CLUSTER_SHARDS": SHARDS})
+        with closing(source):
+            write = lambda text: [source.request("POST", f"/api/actors/diary/d{number}/write", {"text": text}, "boss") for number in range(20)]
+            source.start()
+            write("kept")
+            admin("--data-dir", source.folder / "data", "backup", "--to", cls.folder / "backup")
+            write("undone")
+            cls.old_cursor = source.request("GET", "/api/events?limit=1000", user="boss").json["cursor"]
+        admin("restore", "--from", cls.folder / "backup", "--data-dir", cls.cluster.nodes["a"].folder / "data")
+
+    def test_a_cursor_from_before_the_restore_continues_at_the_restore_point(self):
+        for number in range(20):
+            self.write(f"d{number}", "new")
+        at_rest(self.cluster)
+        for name, node in self.nodes.items():
+            url = f"http://127.0.0.1:{node.port}/api/events/stream?type=diary&after={self.old_cursor}"
+            with closing(Stream(url, "-H", "X-User-Id: boss")) as stream:
+                texts = []
+                while len(texts) < 20:
+                    texts += [message["data"]["payload"]["text"] for message in [stream.next_message()] if "data" in message]
+            page = self.get(name, f"/api/events?type=diary&limit=1000&after={self.old_cursor}").json
+            self.assertEqual((texts, [event["payload"]["text"] for event in page["items"]]), (["new"] * 20, ["new"] * 20))
+
+
+@long_only
+class switched_off_test(WithKeys, unittest.TestCase):
+    settings = {**WithKeys.settings, **hosting("chat")}
+
+    def test_every_node_exports_the_data_of_an_application_that_is_off(self):
+        self.assertTrue(self.nodes["a"].request("PUT", "/api/bv/chat/me/name", {"name": "Countess"}, headers=self.headers).ok)
+        for node in self.nodes.values():
+            self.assertEqual(node.stop(), 0)
+            node.settings |= hosting()
+        for node in self.cluster.start().nodes.values():
+            exported = node.bv("privacy", "export", "ada")
+            self.assertIn("Countess", exported.stdout, exported.stderr)
 
 
 if __name__ == "__main__":

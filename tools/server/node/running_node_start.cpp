@@ -7,6 +7,7 @@
 #include "protocols/services/settings.hpp"
 #include "runtime/order/stamp_bound.hpp"
 #include "sagas/engine/http/callback.hpp"
+#include "storage/directory/held_shards.hpp"
 #include "storage/rocks/files/directory_check.hpp"
 #include "storage/usage/store_sizes.hpp"
 #include "tools/server/node/apps/app_advice.hpp"
@@ -162,14 +163,15 @@ result<void> running_node::parts::find_seat(folder_history history, const std::f
 
 result<folder_history> running_node::parts::adopt_folder(const storage::store_options& on_disk) {
   const bool has_log = has_stored_log(store, on_disk.shards);
-  BV_ASSIGN(
-      const auto planned, plan_app_switch(on_disk.folder, *whole.domains, [&](const storage::record_visitor& visit) {
-        if (has_log)
-          log.write(log_level::info, "node", "the applications have changed: reading the log once to find their data");
-        return storage::scan_log(*store.log, on_disk.shards, visit);
-      }));
+  const bool is_partial = !storage::check_holds_all_shards(*store.log, on_disk.shards);
+  const auto scan = [&](const storage::record_visitor& visit) {
+    if (has_log)
+      log.write(log_level::info, "node", "the applications have changed: reading the log once to find their data");
+    return storage::scan_log(*store.log, on_disk.shards, visit);
+  };
+  BV_ASSIGN(const auto planned, plan_app_switch(on_disk.folder, *whole.domains, scan, is_partial));
   BV_TRY(apply_app_switch(planned, on_disk.folder, store));
-  BV_TRY(adopt_contracts(contracts(), has_log, on_disk, store));
+  BV_TRY(adopt_contracts(contracts(), has_log || is_partial, on_disk, store));
   reserved.reset(planned.record);
   // Other nodes must not reuse the names that have data either.
   auto stored = contracts();

@@ -12,7 +12,7 @@ TEST_CASE("revocations: a shard whose events do not arrive loses its cached cred
   webhook::test::paper_log log;
   const auto client_in = [&](std::uint16_t shard, int skipped = 0) {
     for (int number = 0;; ++number) {
-      auto client = entity_key::trusted("default", "client", std::to_string(number));
+      auto client = entity_key::trusted("default", "bv_client", std::to_string(number));
       if (runtime::shard_of(client, log.shard_count()).value == shard && skipped-- == 0) return client;
     }
   };

@@ -82,11 +82,12 @@ struct name_conflicts {
 class switch_planner {
  public:
   switch_planner(const std::vector<domain>& hosted, const rpc::received_contracts* stored, const log_scanner& scan,
-                 app_record before)
+                 bool is_partial, app_record before)
       : hosted_(hosted),
         choice_(app_choice_of(hosted)),
         stored_(stored),
         scan_(scan),
+        is_partial_(is_partial),
         were_on_(before.on.begin(), before.on.end()),
         planned_{std::move(before)} {}
 
@@ -130,7 +131,7 @@ class switch_planner {
   result<void> reserve_type(const std::string& name) {
     if (planned_.record.types.contains(name)) return {};
     BV_ASSIGN(const auto* log, contents());
-    if (log->types.contains(name))
+    if (is_partial_ || log->types.contains(name))
       planned_.record.types.insert(name);
     else if (stored_contract(name))
       planned_.unused_contracts.insert(name);
@@ -141,7 +142,7 @@ class switch_planner {
     BV_ASSIGN(const auto* log, contents());
     const auto names = saga_names_of(part);
     for (const auto& saga : part.definitions)
-      if (log->sagas.contains(saga.name)) planned_.record.sagas.insert(saga.name);
+      if (is_partial_ || log->sagas.contains(saga.name)) planned_.record.sagas.insert(saga.name);
     std::vector<std::string> runs;
     for (const auto& [run, saga] : log->unfinished)
       if (names.contains(saga)) runs.push_back(run.text());
@@ -219,6 +220,7 @@ class switch_planner {
   const app_choice& choice_;
   const rpc::received_contracts* const stored_;
   const log_scanner& scan_;
+  const bool is_partial_;
   const app_names were_on_;
   app_switch planned_;
   std::optional<log_contents> contents_;
@@ -228,7 +230,7 @@ class switch_planner {
 }  // namespace
 
 result<app_switch> plan_app_switch(const std::string& data_dir, const std::vector<domain>& hosted,
-                                   const log_scanner& scan) {
+                                   const log_scanner& scan, bool is_partial) {
   const auto& choice = app_choice_of(hosted);
   BV_ASSIGN(const auto before, read_app_record(data_dir));
   const app_record by_default{.on = {choice.by_default.begin(), choice.by_default.end()}};
@@ -236,7 +238,7 @@ result<app_switch> plan_app_switch(const std::string& data_dir, const std::vecto
   const bool omits_types = stored && !omitted_types(hosted, stored->get()).empty();
   if (!before && !choice.is_explicit && !omits_types) return app_switch{by_default};
   if (!stored) return failure(stored.error());
-  BV_ASSIGN(auto planned, switch_planner(hosted, stored->get(), scan, before.value_or(by_default)).plan());
+  BV_ASSIGN(auto planned, switch_planner(hosted, stored->get(), scan, is_partial, before.value_or(by_default)).plan());
   if (!before && choice.by_default.empty()) planned.foreign_read_models.clear();  // no application has made a table
   planned.writes_record = planned.record != before;
   return planned;

@@ -21,10 +21,11 @@ struct app_switch {
 
 using log_scanner = std::function<result<void>(const storage::record_visitor&)>;
 
+/// `is_partial`: `scan` lacks some shards, so the names of an application that is switched off count as used.
 /// Changes nothing. Errors: `app_has_unfinished_sagas`, `app_data_conflict`, `app_record_corrupt`,
 /// `contracts_corrupt`, and those of `scan`.
 result<app_switch> plan_app_switch(const std::string& data_dir, const std::vector<domain>& hosted,
-                                   const log_scanner& scan);
+                                   const log_scanner& scan, bool is_partial = false);
 
 /// Before any read model is opened. After a crash, the next start plans what is left.
 result<void> apply_app_switch(const app_switch& planned, const std::string& data_dir, storage::store& store);

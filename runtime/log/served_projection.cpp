@@ -118,7 +118,6 @@ void served_projection::connect(catch_up runner) {
 }
 
 void served_projection::serve(std::shared_ptr<storage::table> table, std::shared_ptr<const row_source> source) {
-  ++tables_served_;
   std::lock_guard lock(mutex_);
   table_ = std::move(table);
   source_ = std::move(source);

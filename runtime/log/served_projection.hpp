@@ -73,8 +73,6 @@ class served_projection final : public projection_view {
   }
   /// True only if the table has all events that are on this node now.
   [[nodiscard]] bool is_current() const;
-  /// Changes whenever another table is served, as after a rebuild.
-  [[nodiscard]] std::uint64_t tables_served() const { return tables_served_; }
   /// Of the served table; its runner updates them.
   [[nodiscard]] const std::shared_ptr<reader_progress>& positions() const { return positions_; }
 
@@ -94,7 +92,6 @@ class served_projection final : public projection_view {
   const bool remote_;
   const round_starter rounds_;
   const std::shared_ptr<reader_progress> positions_ = std::make_shared<reader_progress>(log_.shard_count());
-  std::atomic<std::uint64_t> tables_served_{0};
   mutable std::mutex mutex_;
   catch_up runner_;
   std::shared_ptr<storage::table> table_;

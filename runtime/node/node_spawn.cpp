@@ -341,14 +341,12 @@ result<void> node::parts::spawn_followers() {
   recoverers.push_back(system.spawn<recovery_actor>(store, log, options.bounds));  // no shard's: it is busy for long
   std::vector<retention_runner::holder> holders;
   std::vector<caf::actor> read_models, run_read_models, global_run_read_models;
-  std::vector<const served_projection*> global_run_views;
   for (const auto& rules : options.projections) {
     if (rules->holds_events()) holders.push_back({rules, known.by_name.at(rules->name())});
     if (!wanted(rules->interests(), storage::expiring_type)) continue;
     run_read_models.push_back(projection_runners.at(rules->name()));
     if (rules->per_shard()) continue;
     global_run_read_models.push_back(run_read_models.back());
-    global_run_views.push_back(known.by_name.at(rules->name()).get());
   }
   for (const auto& [name, runner] : projection_runners) read_models.push_back(runner);
   const auto run_type = types.find(storage::expiring_type);
@@ -372,8 +370,7 @@ result<void> node::parts::spawn_followers() {
                                     [this] { return !options.supervisor || options.supervisor->allows_deletion(); },
                                     &upcast_log,
                                     calls.get(),
-                                    std::move(global_run_read_models),
-                                    std::move(global_run_views)}));
+                                    std::move(global_run_read_models)}));
   recoverers.push_back(system.spawn<recovery_actor>(store, log, options.bounds));
   thin_history_later(recoverers.back(), std::min(thinning_rest(options.retention), first_thinning_delay), {});
   follow_runners runners;

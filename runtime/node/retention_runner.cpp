@@ -261,6 +261,8 @@ void retention_runner::drop() {
 }
 
 void retention_runner::end_round() {
+  if (std::exchange(has_missed_runs_, false))
+    for (const auto& runner : around_.global_run_read_models) caf::anon_send(runner, rebuild_projection{});
   unclaimed_bytes_ += dropped_bytes_;
   if (dropped_bytes_ > 0)
     around_.notes(

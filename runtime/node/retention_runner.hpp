@@ -22,7 +22,6 @@
 namespace bv::runtime {
 
 class gathering;
-class served_projection;
 class shard;
 
 /// Ends the logs of a node as its rules say: goes through shards
@@ -63,9 +62,8 @@ class retention_runner final : public mailed_actor {
     std::function<bool()> clock_allows_deletion = [] { return true; };
     event_log* subscribed_log = &log;  ///< as the handlers read it
     shard_calls* calls = nullptr;      ///< null if the node is alone
-    /// Those of `run_read_models` that have rows of all shards, and their served sides.
+    /// Those of `run_read_models` that have rows of all shards.
     std::vector<caf::actor> global_run_read_models = {};
-    std::vector<const served_projection*> global_run_views = {};
   };
 
   retention_runner(caf::actor_config& config, environment around);
@@ -101,8 +99,7 @@ class retention_runner final : public mailed_actor {
     retention_meter meter = {};
     task does = task::rule;
     std::deque<horizon_record> horizons = {};
-    storage::log_index listed = {};   ///< in a shard of other nodes: the expired runs up to here have no rows
-    std::uint64_t tables_served = 0;  ///< the sum over `global_run_views` when `listed` was set
+    std::deque<expired_runs_page> next_dropped = {};  ///< in a shard of other nodes: the runs that they will drop next
   };
 
   void rest();
@@ -160,6 +157,7 @@ class retention_runner final : public mailed_actor {
   void find_remote_deletions(storage::event_offset after, bool has_deletions);
   void finish_remote_deletions();
   void list_remote_runs(storage::log_index removed);
+  void follow_remote_drops();
   /// A handler that runs `then` here. After a failure, the next place begins.
   template <class Response>
   std::function<void(result<Response>)> on_response(std::function<void(const Response&)> then);
@@ -195,7 +193,7 @@ class retention_runner final : public mailed_actor {
   subscription_lag remote_lag_;
   /// Of this round: shards with deleted entities that are due, and the offsets up to which they were searched.
   std::vector<std::pair<storage::shard_id, storage::event_offset>> remote_deletions_;
-  bool has_rebuilt_ = false;  ///< in this round
+  bool has_missed_runs_ = false;  ///< in this round
 };
 
 }  // namespace bv::runtime

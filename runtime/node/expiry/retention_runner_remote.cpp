@@ -4,9 +4,7 @@
 #include <utility>
 
 #include "runtime/log/gathering.hpp"
-#include "runtime/log/served_projection.hpp"
 #include "runtime/node/retention_runner.hpp"
-#include "runtime/read_models/projection_runner.hpp"
 
 namespace bv::runtime {
 namespace {
@@ -45,7 +43,6 @@ bool retention_runner::holds(storage::shard_id shard) const {
 
 void retention_runner::note_held_shards() {
   remote_deletions_.clear();
-  has_rebuilt_ = false;
   for (storage::shard_id shard{0}; shard.value < shard_count_; shard = shard.next()) {
     const bool has_left = (*has_left_)[shard.value].exchange(false);
     const bool was_held = is_held_[shard.value];
@@ -112,26 +109,44 @@ void retention_runner::finish_remote_deletions() {
     around_.store.log->write_cursor(scrubbed_cursor, shard, through);
 }
 
-/// A crash or a rebuild can bring rows back, so after either, all runs that the replica still knows are removed again.
-/// If it has dropped runs that this node never heard of, only a rebuild removes their rows.
+/// If the replica has dropped runs that this node never heard of, only a rebuild removes their rows.
 void retention_runner::list_remote_runs(storage::log_index removed) {
-  auto& current = places_[at_];
-  std::uint64_t tables_served = 0;
-  for (const auto* const view : around_.global_run_views) tables_served += view->tables_served();
-  if (std::exchange(current.tables_served, tables_served) != tables_served) current.listed = {};
-  const auto on_page = [this, removed](const expired_runs_page& page) {
-    if (page.dropped > removed && !std::exchange(has_rebuilt_, true))
-      for (const auto& runner : around_.global_run_read_models) caf::anon_send(runner, rebuild_projection{});
-    remove_run_rows(page.runs, around_.global_run_read_models, [this, removed, page] {
-      auto& listing = places_[at_];
-      listing.listed = page.through;
+  const auto shard = places_[at_].shard;
+  const auto on_page = [this, shard, removed](const expired_runs_page& page) {
+    has_missed_runs_ = has_missed_runs_ || page.dropped > removed;
+    remove_run_rows(page.runs, around_.global_run_read_models, [this, shard, removed, page] {
       if (page.through > removed)
-        around_.store.log->write_cursor(removed_runs_cursor, listing.shard, storage::event_offset{page.through.value});
-      if (!page.more) return next();
-      later(between_pages, [this, through = std::max(removed, page.through)] { list_remote_runs(through); });
+        around_.store.log->write_cursor(removed_runs_cursor, shard, storage::event_offset{page.through.value});
+      if (!page.more) return follow_remote_drops();
+      later(between_pages, [this, through = page.through] { list_remote_runs(through); });
     });
   };
-  reports_->expired_runs.start(current.shard, current.listed, on_response<expired_runs_page>(on_page));
+  reports_->expired_runs.start(shard, removed, on_response<expired_runs_page>(on_page));
+}
+
+/// A crash or a rebuild can bring rows back for as long as the replica has the records. So they are removed again when
+/// it drops the records, and the runs must be known before that.
+void retention_runner::follow_remote_drops() {
+  constexpr std::size_t pages_max = 16;
+  const auto& current = places_[at_];
+  const auto on_page = [this](const expired_runs_page& page) {
+    auto& known = places_[at_].next_dropped;
+    std::vector<expired_run> runs;
+    while (!known.empty() && known.front().dropped < page.dropped) {
+      auto& oldest = known.front();
+      runs.insert(runs.end(), oldest.runs.begin(), oldest.runs.end());
+      oldest.dropped = page.dropped;
+      if (oldest.through <= page.dropped) known.pop_front();
+    }
+    const bool is_new = page.through > (known.empty() ? page.dropped : known.back().through);
+    const bool has_room = known.size() < pages_max;
+    if (is_new && has_room) known.push_back(page);
+    remove_run_rows(runs, around_.global_run_read_models, [this, more = page.more && has_room] {
+      more ? later(between_pages, [this] { follow_remote_drops(); }) : next();
+    });
+  };
+  const auto after = current.next_dropped.empty() ? storage::log_index{} : current.next_dropped.back().through;
+  reports_->expired_runs.start(current.shard, after, on_response<expired_runs_page>(on_page));
 }
 
 }  // namespace bv::runtime

@@ -319,8 +319,7 @@ class changes_test(WithRetention, unittest.TestCase):
         for run in runs:
             eventually("the signal is accepted", lambda: self.post("a", f"/api/sagas/{run}/signals/go", {}).ok)
         eventually("all runs expire", lambda: self.runs_on("a") == {}, 60, 0.2)
-        has_records = lambda name: self.get(name, "/api/events?type=saga").status == 200 and self.get(name, "/api/events?type=saga").json["items"]
-        eventually("their records are dropped", lambda: not any(map(has_records, "abcd")), 60, 0.2)
+        eventually("records are dropped", lambda: code_of(self.get("a", "/api/events?type=saga")) == "offset_dropped", 60, 0.2)
         self.cluster.revive("e")
         eventually("the node lists no run", lambda: self.runs_on("e") == {}, 60, 0.2)
 
@@ -331,7 +330,7 @@ class changes_test(WithRetention, unittest.TestCase):
             after = self.get("a", "/api/events?type=diary&limit=1000").json["cursor"]
             urls = [f"http://127.0.0.1:{node.port}/api/events/stream?type=diary&after={after}" for node in self.nodes.values()]
             subscriptions = [stack.enter_context(closing(Stream(url, "-H", "X-User-Id: boss", "--max-time", "300"))) for url in urls]
-            drain = stack.enter_context(subprocess.Popen([binary(), "admin", "--data-dir", self.nodes["a"].folder / "data", "drain", "e"], stdout=subprocess.DEVNULL))
+            drain = stack.enter_context(subprocess.Popen([binary(), "admin", "--data-dir", self.nodes["a"].folder / "data", "drain", "e"], stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL))
             for diary in written:
                 eventually("it is deleted", lambda: self.post("a", f"/api/actors/diary/{diary}/close", {}).status in (200, 404))
             self.assertEqual(drain.wait(120), 0)

@@ -9,7 +9,6 @@
 #include "actors/devices/adapters/twin_topics.hpp"
 #include "actors/devices/contracts/device.hpp"
 #include "actors/devices/contracts/fleet.hpp"
-#include "runtime/partial/deferred_reads.hpp"
 
 namespace bv::mqtt {
 namespace {
@@ -214,22 +213,27 @@ class twin_deltas final : public topic_service {
   }
 
  private:
-  /// After an error the same events are read again.
+  /// After an error the same events are read again, and the other shards continue.
   duration follow() {
     constexpr std::size_t page_size_bytes_max = std::size_t{256} << 10U;
-    auto next = ends_of(door_.log().events);
-    if (sender_->has_subscribers()) next = cursor_;  // a later subscriber reads the twin first
-    const auto read = runtime::read_available(door_.log().events, next, page_size_bytes_max, changes_,
-                                              [this](runtime::event_page& page) {
-                                                for (const auto& event : page.events) sender_->on_change(event.entity);
-                                                return result<void>();
-                                              });
-    if (read) cursor_ = std::move(next);
+    auto& log = door_.log().events;
+    const auto ends = ends_of(log);
+    if (!sender_->has_subscribers()) cursor_ = ends;  // a later subscriber reads the twin first
+    bool more = false;
+    for (storage::shard_id shard{0}; shard.value < ends.offsets.size(); shard = shard.next()) {
+      auto& offset = cursor_.offsets[shard.value];
+      if (offset >= ends.offsets[shard.value]) continue;
+      const auto page = log.read(shard, offset, page_size_bytes_max, changes_);
+      if (!page) continue;
+      for (const auto& event : page->events) sender_->on_change(event.entity);
+      offset = page->through;
+      more = more || !page->at_end;
+    }
     if (const auto now = std::chrono::steady_clock::now(); now >= retry_at_) {
       retry_at_ = now + twin_retry_delay;
       sender_->retry();
     }
-    return read && read->more ? duration::zero() : twin_retry_delay;
+    return more ? duration::zero() : twin_retry_delay;
   }
 
   edge::door& door_;

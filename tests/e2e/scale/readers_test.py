@@ -139,7 +139,8 @@ class protocols_test(WithKeys, unittest.TestCase):
     def same_on_all_nodes(self, ask):
         """Returns the response, which may differ only in the node's name and the correlation ID."""
         responses = {name: ask(name) for name in NAMES}
-        texts = {name: (response.status, re.sub(r'"(producer|correlationId)":"[^"]*"', "", response.body.decode())) for name, response in responses.items()}
+        texts = {name: (response.status, re.sub(r'"(producer|correlationId)":"[^"]*"', "", response.body.decode()))
+                 for name, response in responses.items()}
         self.assertEqual(texts, dict.fromkeys(NAMES, texts["a"]))
         return responses["a"]
 
@@ -172,7 +173,9 @@ class protocols_test(WithKeys, unittest.TestCase):
             self.assertEqual(len(self.get(name, f"/api/events?type=diary&limit=1000&after={after}").json["items"]), len(written) + SHARDS)
 
     def test_a_trial_knows_the_command_ids_of_an_entity_on_every_node(self):
-        ask = lambda node, text, *options: node.bv("ask", "diary/tried", "write", f'{{"text": "{text}"}}', "--id", "once", *options)
+        def ask(node, text, *options):
+            return node.bv("ask", "diary/tried", "write", f'{{"text": "{text}"}}', "--id", "once", *options)
+
         self.assertEqual(ask(self.nodes["a"], "first").returncode, 0)
         for node in self.nodes.values():
             self.assertIn("command_id_reused", ask(node, "other", "--try").stderr)
@@ -209,7 +212,10 @@ class protocols_test(WithKeys, unittest.TestCase):
         created = self.post("a", "/api/webhooks", {"url": receiver.url, "events": ["diary"], "secret": "whsec_" + "A" * 43 + "="})
         self.assertTrue(created.ok, created.body)
         _, written = self.diary_per_shard("hook")
-        delivered = lambda: {match for request in receiver.requests for match in re.findall(r"diary/(hook-\d+)", request.body.decode())}
+
+        def delivered():
+            return {match for request in receiver.requests for match in re.findall(r"diary/(hook-\d+)", request.body.decode())}
+
         eventually("all events are delivered", lambda: delivered() == set(written))
         for name in NAMES:
             eventually("no lag remains", lambda: self.get(name, "/api/webhooks").json["items"][0]["lagEvents"] == 0)
@@ -217,7 +223,10 @@ class protocols_test(WithKeys, unittest.TestCase):
 
     def test_a_revoked_key_fails_on_every_node(self):
         issued = self.nodes["a"].told("access", "key", "bob", "--role", "admin")
-        status_at = lambda node: node.request("GET", "/api/diaries", headers=bearer(issued["key"])).status
+
+        def status_at(node):
+            return node.request("GET", "/api/diaries", headers=bearer(issued["key"])).status
+
         self.assertEqual([status_at(node) for node in self.nodes.values()], [200] * len(NAMES))
         self.assertTrue(self.nodes["a"].request("DELETE", f"/api/keys/{issued['id']}", headers=bearer(issued["key"])).ok)
         for node in self.nodes.values():
@@ -225,7 +234,10 @@ class protocols_test(WithKeys, unittest.TestCase):
 
     def test_a_cached_key_is_not_trusted_while_its_shard_is_down(self):
         issued = self.nodes["a"].told("access", "key", "eve", "--role", "admin")
-        status_at = lambda name: self.nodes[name].request("GET", "/api/diaries?consistency=stale", headers=bearer(issued["key"])).status
+
+        def status_at(name):
+            return self.nodes[name].request("GET", "/api/diaries?consistency=stale", headers=bearer(issued["key"])).status
+
         self.assertEqual([status_at(name) for name in NAMES], [200] * len(NAMES))
         for name in self.kill_holders(self.shard_of(f"bv_apikey/{issued['id']}")):
             eventually("the key is looked up again", lambda: status_at(name) == 503, 20)
@@ -284,7 +296,10 @@ class retention_test(WithRetention, unittest.TestCase):
         for name in NAMES:
             eventually("only the runs that are needed are listed", lambda: self.runs_on(name) == expected, 60, 0.2)
         leaders = self.cluster.leaders("a")
-        parent_is_remote = lambda number: leaders[self.shard_of(f"saga/part-waiter-{number}")] not in self.holders[self.shard_of(f"saga/waiter-{number}")]
+
+        def parent_is_remote(number):
+            return leaders[self.shard_of(f"saga/part-waiter-{number}")] not in self.holders[self.shard_of(f"saga/waiter-{number}")]
+
         self.assertTrue(any(map(parent_is_remote, range(count))))
         for number in range(count):
             self.assertTrue(self.post("a", f"/api/sagas/waiter-{number}/signals/go", {}).ok)
@@ -295,8 +310,8 @@ class retention_test(WithRetention, unittest.TestCase):
         diaries, _ = self.diary_per_shard("outage")
         at_rest(self.cluster)
         name = self.kill_holders(0)[0]
-        for path in (f"/api/actors/diary/{diaries[0]}{rest}" for rest in ("", "?consistency=stale", "/events", "/events?consistency=stale", "/versions/1")):
-            self.assertEqual(self.get(name, path).status, 503, path)
+        for rest in ("", "?consistency=stale", "/events", "/events?consistency=stale", "/versions/1"):
+            self.assertEqual(self.get(name, f"/api/actors/diary/{diaries[0]}{rest}").status, 503, rest)
         for path in ("/api/actors/diary", "/api/events?limit=1000"):
             self.assertEqual(self.get(name, path).status, 503, path)
         url = f"http://127.0.0.1:{self.nodes[name].port}/api/events/stream?after="
@@ -330,7 +345,8 @@ class changes_test(WithRetention, unittest.TestCase):
             after = self.get("a", "/api/events?type=diary&limit=1000").json["cursor"]
             urls = [f"http://127.0.0.1:{node.port}/api/events/stream?type=diary&after={after}" for node in self.nodes.values()]
             subscriptions = [stack.enter_context(closing(Stream(url, "-H", "X-User-Id: boss", "--max-time", "300"))) for url in urls]
-            drain = stack.enter_context(subprocess.Popen([binary(), "admin", "--data-dir", self.nodes["a"].folder / "data", "drain", "e"], stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL))
+            command = [binary(), "admin", "--data-dir", self.nodes["a"].folder / "data", "drain", "e"]
+            drain = stack.enter_context(subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL))
             for diary in written:
                 eventually("it is deleted", lambda: self.post("a", f"/api/actors/diary/{diary}/close", {}).status in (200, 404))
             self.assertEqual(drain.wait(120), 0)
@@ -350,7 +366,9 @@ class restored_test(PartialCluster, unittest.TestCase):
     def prepare(cls):
         source = Node(cls.folder / "source", {**hosting(), "BV_LUA_FILES": cls.folder / "domain.lua", "BV_CLUSTER_SHARDS": SHARDS})
         with closing(source):
-            write = lambda text: [source.request("POST", f"/api/actors/diary/d{number}/write", {"text": text}, "boss") for number in range(20)]
+            def write(text):
+                return [source.request("POST", f"/api/actors/diary/d{number}/write", {"text": text}, "boss") for number in range(20)]
+
             source.start()
             write("kept")
             admin("--data-dir", source.folder / "data", "backup", "--to", cls.folder / "backup")

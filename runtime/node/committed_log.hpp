@@ -98,6 +98,7 @@ class committed_log final : public event_log, public commit_listener, public sto
   void add_part(std::uint64_t epoch, frames::feed_part part) override;
   std::shared_ptr<const feed_filter> filter_of(storage::shard_id shard) const override;
   void maintain(storage::shard_id shard, std::uint64_t now_ms) override;
+  timestamp end_stamp(storage::shard_id shard) const override;
   bool has_position(storage::shard_id shard) const override;
 
  private:

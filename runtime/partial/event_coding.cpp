@@ -8,6 +8,12 @@ error malformed_message() {
   return {error_kind::internal, "malformed_message", "another node has sent a message that cannot be read"};
 }
 
+timestamp stamp_at(event_log& log, storage::shard_id shard, storage::event_offset offset) {
+  if (offset.value == 0) return {};
+  const auto page = log.borrow_kept(shard, storage::event_offset{offset.value - 1}, 1, {});
+  return page && !page->events.empty() && page->events.front().offset == offset ? page->events.front().stamp : timestamp{};
+}
+
 void put_event(bytes& out, const borrowed_event& event) {
   for (const auto number : {event.offset.value, event.version, std::uint64_t{event.ordinal}, event.epoch})
     storage::put_varint(out, number);

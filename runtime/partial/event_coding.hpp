@@ -19,6 +19,9 @@ std::vector<event_interest> take_interests(storage::decoder& in);
 
 error malformed_message();
 
+/// The stamp of a held shard's event. 0 if there is none, or it cannot be read.
+timestamp stamp_at(event_log& log, storage::shard_id shard, storage::event_offset offset);
+
 /// The events that a feed carries.
 struct feed_filter {
   std::uint64_t number = 0;

@@ -14,6 +14,8 @@ class fed_log {
   virtual ~fed_log() = default;
   virtual shard_holdings& holdings() = 0;
   [[nodiscard]] virtual storage::event_offset end(storage::shard_id shard) const = 0;
+  /// Of the event at the end of the shard's feed; 0 if it is unknown.
+  [[nodiscard]] virtual timestamp end_stamp(storage::shard_id shard) const = 0;
 
   /// Readers get the feed from now on. Batches that are committed here are no longer shown to them.
   virtual void release(storage::shard_id shard) = 0;

@@ -25,6 +25,7 @@ void feed_source::subscribe(node_id from, storage::shard_id shard, const frames:
   auto& subscribed = receiver.shards[shard];
   subscribed.after = storage::event_offset{request.after};
   subscribed.needs_response = true;
+  subscribed.unchecked_stamp = timestamp{request.after_stamp_ns};
   if (!subscribed.filter || subscribed.filter->number != request.filter_number) {
     auto filter = feed_filter::decode(request.filter_number, request.filter);
     subscribed.filter = filter ? std::make_shared<const feed_filter>(*std::move(filter)) : nullptr;
@@ -122,7 +123,8 @@ bool feed_source::send_parts(node_id to, subscriber& receiver, bool needs_prompt
   for (const auto& part : sent) {
     const storage::shard_id shard{part.shard};
     auto& subscribed = receiver.shards.at(shard);
-    subscribed = {subscribed.filter, storage::event_offset{part.through}, part.index, part.leader, false};
+    subscribed = {subscribed.filter, storage::event_offset{part.through}, part.index, part.leader, false,
+                  part.through == part.after ? subscribed.unchecked_stamp : timestamp{}};
     if (!part.held) receiver.shards.erase(shard);
   }
   if (!std::ranges::all_of(sent, &frames::feed_part::held)) update_watched_shards();
@@ -145,7 +147,13 @@ frames::feed_part feed_source::make_part(storage::shard_id shard, const subscrip
   if (mutated("feed-progress-ahead-of-events") && part.through > part.after + 1 && !subscribed.needs_response)
     --part.through;
   part.filter_number = subscribed.filter ? subscribed.filter->number : 0;
+  if (const auto theirs = subscribed.unchecked_stamp; theirs != timestamp{} && !mutated("feed-history-not-compared")) {
+    const auto own = stamp_at(around_.log, shard, subscribed.after);
+    // If this replica does not lead, its own history may be the one that was lost.
+    if (own != timestamp{} && own != theirs) part.differs = part.held = around_.log.led_here(shard);
+  }
   if (part.through == part.after) return part;
+  part.through_stamp_ns = stamp_at(around_.log, shard, storage::event_offset{part.through}).ns;
   part.skips = !subscribed.filter || part.through - part.after > part_events_max ||
                !read_events(part, *subscribed.filter, size_bytes_max);
   if (part.skips) part.events = part.kinds = {};

@@ -51,6 +51,7 @@ class feed_source {
     storage::event_offset after;
     std::uint64_t index = 0, leader = 0;  ///< as last sent
     bool needs_response = true;
+    timestamp unchecked_stamp = {};  ///< that the subscriber has at `after`, until it was compared
   };
   struct subscriber {
     std::map<storage::shard_id, subscription> shards;

@@ -17,7 +17,8 @@ void feed_subscriber::subscribe(node_id replica, std::uint64_t now_ms) {
   around_.send(source_, {.ends = false,
                          .after = around_.end().value,
                          .filter_number = filter->number,
-                         .filter = filter->number == confirmed_filter_ ? bytes() : filter->encode()});
+                         .filter = filter->number == confirmed_filter_ ? bytes() : filter->encode(),
+.after_stamp_ns = around_.end_stamp().ns});
 }
 
 void feed_subscriber::unsubscribe() {

@@ -22,6 +22,7 @@ class feed_subscriber {
     std::function<bool(node_id)> is_reachable;
     std::function<std::shared_ptr<const feed_filter>()> filter;
     std::function<storage::event_offset()> end;
+    std::function<timestamp()> end_stamp;
     /// Gets the parts that continue at end(), or before it.
     std::function<void(frames::feed_part)> apply;
   };

@@ -141,6 +141,8 @@ class shard_member final : private replication::transport {
   /// How far the node's event log has the shard.
   [[nodiscard]] storage::log_index applied() const;
   void note_placement(const members::state& cluster);
+  void apply_part(frames::feed_part part);
+  void quarantine_feed();
   bool should_release();
   bool try_hold();
   void update_holding();
@@ -163,6 +165,7 @@ class shard_member final : private replication::transport {
   bool has_substitute_ = false;  ///< this node counts as lost, and gets the shard back once that has ended
   std::uint64_t feed_epoch_ = 0, led_at_ms_ = 0, drop_question_at_ms_ = 0;
   std::optional<std::uint64_t> drop_question_;
+  std::optional<std::pair<std::uint64_t, storage::log_index>> length_question_;  ///< with the feed's index at the time
   shard_replica replica_;
   replica_reconciler seats_;
   request_forwarder elsewhere_;

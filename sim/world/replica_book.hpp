@@ -64,6 +64,11 @@ class replica_book {
   [[nodiscard]] bool has_fork() const { return has_fork_; }
   /// Whether the node considers a lost batch committed.
   [[nodiscard]] bool is_diverged(std::uint64_t node) const;
+  [[nodiscard]] std::set<storage::shard_id> shards_with_losses() const {
+    std::set<storage::shard_id> shards;
+    for (const auto& [where, content] : lost_) shards.insert(where.first);
+    return shards;
+  }
   /// `handler` is told that the committed batches from an index on are lost, before others replace them.
   void on_loss(std::function<void(storage::shard_id, storage::log_index)> handler) { on_loss_ = std::move(handler); }
 

@@ -226,6 +226,7 @@ struct Subscribe {
   after @1 :UInt64 $Bv.doc("The last offset that the subscriber has.");
   filterNumber @2 :UInt64 $Bv.doc("Identifies the filter. Never 0.");
   filter @3 :Data $Bv.doc("Empty if a part of this replica has had that number.");
+  afterStampNs @4 :Int64 $Bv.doc("Of the event at `after`, which the replica compares with its own. 0 if it is unknown.");
 }
 
 struct FeedPart {
@@ -240,6 +241,8 @@ struct FeedPart {
   skips @8 :Bool $Bv.doc("The part has no events, whatever the filter is.");
   kinds @9 :Data $Bv.doc("Of all events up to `through`, including the filtered ones.");
   events @10 :Data;
+  throughStampNs @11 :Int64 $Bv.doc("Of the event at `through`. 0 if it is unknown, or the part has no new events.");
+  differs @12 :Bool $Bv.doc("The sender leads, and has another event at `after`: the subscriber's history was lost.");
 }
 
 struct Feed {

@@ -18,6 +18,7 @@ namespace {
 
 /// Of all shards together.
 constexpr std::size_t tails_size_bytes_max = std::size_t{32} << 20;
+constexpr std::string_view end_stamp_cursor = "replication/feed/stamp";
 constexpr std::uint64_t between_stores_ms = 1'000;
 
 }  // namespace
@@ -30,6 +31,7 @@ struct committed_log::fed_shard {
   std::shared_ptr<remote_reads> remote;
   // Only the shard's actor uses these.
   bool has_position = false;
+  timestamp end_stamp;
   std::uint64_t stored_index = 0, store_at_ms = 0;
 };
 
@@ -53,6 +55,8 @@ void committed_log::connect(shard_calls& calls, std::uint64_t seed, const shard_
     holdings_[shard].applied = state.fed->stored_index = index - 1;
     state.committed = std::max<std::uint64_t>(end, 1) - 1;
     state.fed->has_position = index > 1;
+    const auto stamp = store_.log->read_cursor(end_stamp_cursor, shard).value_or(storage::event_offset{});
+    state.fed->end_stamp = timestamp{static_cast<std::int64_t>(stamp.value)};
     stamps_.commit(shard, storage::log_index{index - 1}, {});
   }
 }
@@ -60,6 +64,7 @@ void committed_log::connect(shard_calls& calls, std::uint64_t seed, const shard_
 void committed_log::release(storage::shard_id shard) {
   BV_ASSERT(holds(shard) && !led_here(shard), "a shard is released twice, or while it is led here");
   auto& state = *shards_[shard.value];
+  state.fed->end_stamp = stamp_at(*this, shard, end(shard));
   holdings_.set_serves_reads(shard, false);
   holdings_[shard].held = false;
   state.recent.forget(storage::log_index{~std::uint64_t{0}});
@@ -102,6 +107,7 @@ void committed_log::add_part(std::uint64_t epoch, frames::feed_part part) {
     const storage::event_offset first{part.after + 1}, last{part.through};
     if (!part.skips)
       state.kinds.learn({.index = {}, .first_offset = first, .last_offset = last, .data = {}, .kinds = kinds});
+    state.fed->end_stamp = timestamp{part.through_stamp_ns};
     state.fed->tail.add(std::move(part));
     state.committed = last.value;
   }
@@ -118,6 +124,8 @@ std::shared_ptr<const feed_filter> committed_log::filter_of(storage::shard_id sh
 
 void committed_log::forget_feed(storage::shard_id shard) { shards_[shard.value]->fed->tail.clear(); }
 
+timestamp committed_log::end_stamp(storage::shard_id shard) const { return shards_[shard.value]->fed->end_stamp; }
+
 bool committed_log::has_position(storage::shard_id shard) const { return shards_[shard.value]->fed->has_position; }
 
 void committed_log::maintain(storage::shard_id shard, std::uint64_t now_ms) {
@@ -129,11 +137,14 @@ void committed_log::maintain(storage::shard_id shard, std::uint64_t now_ms) {
   if (!holds(shard) && fed.stored_index != holdings_[shard].applied) store_position(shard);
 }
 
-/// The end comes first, so that a crash never leaves an index whose events lie beyond the stored end.
+/// A crash can keep the first of these writes and lose the rest. In this order, it never leaves an index whose events
+/// lie beyond the stored end, or the stamp of another event.
 void committed_log::store_position(storage::shard_id shard) {
   auto& state = *shards_[shard.value];
   state.fed->stored_index = holdings_[shard].applied;
+  store_.log->write_cursor(end_stamp_cursor, shard, {});
   store_.log->write_cursor(storage::feed_end_cursor, shard, end(shard).next());
+  store_.log->write_cursor(end_stamp_cursor, shard, storage::event_offset{static_cast<std::uint64_t>(end_stamp(shard).ns)});
   store_.log->write_cursor(storage::feed_cursor, shard, storage::event_offset{state.fed->stored_index + 1});
 }
 

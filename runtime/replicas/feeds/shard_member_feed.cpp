@@ -18,6 +18,7 @@ namespace {
 /// A replica that hears no leader for this long while the shard moves may have been removed without learning of it.
 constexpr std::uint64_t leaderless_copy_ms_max = 2'000;
 constexpr std::uint64_t between_drop_questions_ms = 500;
+constexpr std::uint64_t question_numbers = std::uint64_t{1} << 63U;
 
 }  // namespace
 
@@ -27,7 +28,25 @@ feed_subscriber::environment shard_member::feed_environment() {
           .is_reachable = [this](node_id peer) { return place_.links.hears(peer); },
           .filter = [this] { return place_.log.filter_of(shard_); },
           .end = [this] { return place_.log.end(shard_); },
-          .apply = [this](frames::feed_part part) { place_.log.add_part(feed_epoch_, std::move(part)); }};
+          .end_stamp = [this] { return place_.log.end_stamp(shard_); },
+          .apply = [this](frames::feed_part part) { apply_part(std::move(part)); }};
+}
+
+/// If a quorum has lost committed batches, this node's read models may have events that no replica has any more.
+void shard_member::apply_part(frames::feed_part part) {
+  if (part.differs) return quarantine_feed();
+  if (part.index < applied().value && part.leader == feed_.source().value) {
+    // A deposed leader may be behind. One that a quorum confirms after the question cannot be.
+    length_question_ = {around_.host.random_below(question_numbers), applied()};
+    place_.links.send(feed_.source(), shard_, frames::ask_end{length_question_->first});
+  }
+  place_.log.add_part(feed_epoch_, std::move(part));
+}
+
+void shard_member::quarantine_feed() {
+  if (place_.integrity.is_quarantined()) return;
+  const auto stored = place_.integrity.quarantine(shard_, {});
+  around_.notes({note_level::error, describe(stored ? place_.integrity.check().error() : stored.error())});
 }
 
 storage::log_index shard_member::applied() const {
@@ -92,12 +111,15 @@ void shard_member::tick_feed() {
   if (mutated("copy-dropped-too-early")) return replica_.drop_copy({});
   if (!is_settled_ || has_substitute_ || feed_.leader().value == 0 || now_ms < drop_question_at_ms_) return;
   drop_question_at_ms_ = now_ms + between_drop_questions_ms;
-  drop_question_ = around_.host.random_below(std::uint64_t{1} << 63U);
+  drop_question_ = around_.host.random_below(question_numbers);
   place_.links.send(feed_.leader(), shard_, frames::ask_end{*drop_question_});
 }
 
 /// An append request since the question has cancelled it, because this node may have acknowledged that.
 void shard_member::on_content(node_id, frames::end what) {
+  if (length_question_ && length_question_->first == what.number && what.committed < length_question_->second.value &&
+      !mutated("feed-history-not-compared"))
+    return quarantine_feed();
   if (drop_question_ != what.number) return on_end(what.number, storage::log_index{what.committed});
   drop_question_.reset();
   if (what.excluded && is_fed() && !is_wanted_here_ && !stopping_ && replica_.has_copy())

@@ -66,6 +66,7 @@ void vary_limits(runtime::limits& bounds, variation& vary) {
 void vary_replication(topology& where, variation& vary) {
   const topology defaults;
   where.lost_after = defaults.lost_after;
+  where.partial = defaults.partial;
   where.message_bytes_max = defaults.message_bytes_max;
   where.uncommitted_max = defaults.uncommitted_max;
   where.send_bytes_max = defaults.send_bytes_max;
@@ -74,6 +75,7 @@ void vary_replication(topology& where, variation& vary) {
   vary(where.message_bytes_max, {1, 2000});
   vary(where.uncommitted_max, {1, 4});
   vary(where.send_bytes_max, {1, 2000});
+  if (where.nodes > where.replicas && !where.has_regions()) vary(where.partial, {true});
 }
 
 /// These conditions last beyond the chaos phase, so a cluster must be able to keep a leader under them.

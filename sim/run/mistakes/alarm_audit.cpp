@@ -49,13 +49,18 @@ bool alarm_audit::explains_clock_alarm(sim_node& node) const {
   return 2 * skew > runtime::default_clock_tolerance;
 }
 
+/// The replica book does not see how far a feed had come. The audit of the read models finds a loss that was missed.
+bool alarm_audit::may_have_lost_feed(const sim_node& node) const {
+  return std::ranges::any_of(world_.replicas().shards_with_losses(), [&](auto shard) { return !node.holds(shard); });
+}
+
 void alarm_audit::check_alarms() {
   for (const auto& node : world_.nodes()) {
     const auto raised = node->raised_alarms();
     const bool has_duplicate =
         last_duplicate_ != nullptr && last_duplicate_->is_admitted_duplicate() && last_duplicate_->id() == node->id();
     if (raised.quarantined) {
-      const bool is_expected = has_duplicate || world_.replicas().is_diverged(node->id().value);
+      const bool is_expected = has_duplicate || world_.replicas().is_diverged(node->id().value) || may_have_lost_feed(*node);
       has_reported_fork_ = has_reported_fork_ || (!is_expected && world_.replicas().has_fork());
       check_alarm(*node, "replica_diverged", is_expected || has_reported_fork_);
     }

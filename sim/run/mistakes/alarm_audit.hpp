@@ -46,6 +46,7 @@ class alarm_audit {
   [[nodiscard]] const std::set<std::string>& reports() const { return reports_; }
 
  private:
+  [[nodiscard]] bool may_have_lost_feed(const sim_node& node) const;
   void violate(const std::string& invariant, const std::string& what);
   void check_alarm(const sim_node& node, const std::string& code, bool has_cause);
   [[nodiscard]] bool explains_clock_alarm(sim_node& node) const;

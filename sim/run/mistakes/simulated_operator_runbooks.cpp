@@ -92,7 +92,8 @@ bool simulated_operator::has_recovered() const {
     if (!node->serving() || raised.disputed || raised.clock_skewed) return false;
     if (!simulated.replicas().has_rollbacks()) return true;
     for (storage::shard_id shard{0}; shard.value < env_.what.where.shards; ++shard.value)
-      if (node->known_committed(shard) != simulated.replicas().last_committed(shard)) return false;
+      if (node->holds(shard) && node->known_committed(shard) != simulated.replicas().last_committed(shard))
+        return false;
     return !simulated.replicas().is_diverged(node->id().value);
   });
 }

@@ -28,6 +28,8 @@ struct feed_pair {
   bool drops_frames = false, has_backlog = false;
   std::size_t frames_sent = 0, event_bytes = 0;
   event_offset end;
+  timestamp end_stamp;
+  bool differs = false;
   feed_tail tail{{}, 1 << 20, 0};
   feed_source source{{.log = log,
                       .holdings = holdings,
@@ -39,6 +41,7 @@ struct feed_pair {
                               .is_reachable = [](node_id) { return true; },
                               .filter = [this] { return tail.filter(); },
                               .end = [this] { return end; },
+                              .end_stamp = [this] { return end_stamp; },
                               .apply = [this](frames::feed_part part) { apply(std::move(part)); }}};
   std::uint64_t now_ms = 0;
 
@@ -59,7 +62,9 @@ struct feed_pair {
     return true;
   }
   void apply(frames::feed_part part) {
-    if (part.through <= end.value) return;
+    differs = differs || part.differs;
+    if (part.differs || part.through <= end.value) return;
+    end_stamp = timestamp{part.through_stamp_ns};
     end = event_offset{part.through};
     tail.add(std::move(part));
   }
@@ -179,6 +184,16 @@ TEST_CASE("feed: a subscriber leaves a source that no longer holds the shard") {
   CHECK(feed.subscriber.source() == node_id{});
   CHECK(feed.subscriber.leader() == node_id{});
   CHECK_FALSE(feed.holdings[{}].has_subscribers);
+}
+
+TEST_CASE("feed: a subscriber learns that the leader has another event at its position") {
+  feed_pair feed;
+  feed.commit("cart");
+  for (int i = 0; i < 3; ++i) feed.run(2s);
+  CHECK_FALSE(feed.differs);
+  feed.log.events.back().stamp.ns += 1;
+  for (int i = 0; i < 3; ++i) feed.run(2s);
+  CHECK(feed.differs);
 }
 
 TEST_CASE("feed filter: it passes what was added, and includes only interests whose events it passes") {

@@ -19,6 +19,7 @@ class listed_log final : public event_log {
     event.offset = storage::event_offset{events.size()};
     event.entity = entity_key::trusted("default", type, number);
     event.version = 1;
+    event.stamp = timestamp{static_cast<std::int64_t>(events.size())};
     event.payload = "payload " + number;
   }
 

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/mutation.hpp"
+#include "storage/directory/held_shards.hpp"
 
 namespace bv::runtime {
 namespace {
@@ -54,7 +55,25 @@ log_integrity::log_integrity(storage::journal& log, std::uint16_t shard_count) :
 result<void> log_integrity::check() const {
   for (std::size_t shard = 0; is_quarantined() && shard < shards_.size(); ++shard)
     if (shards_[shard].is_quarantined) return failure(replica_diverged(shard));
+  for (std::size_t shard = 0; is_quarantined() && shard < shards_.size(); ++shard)
+    if (shards_[shard].has_lost_feed)
+      return failure(
+          error{error_kind::unavailable,
+                "feed_diverged",
+                "this node has read events of shard " + std::to_string(shard) +
+                    " that its replicas have lost; use another node. Restart this one, which rebuilds its read models",
+                {},
+                1000});
   return {};
+}
+
+result<void> log_integrity::quarantine_feed(storage::shard_id shard) {
+  log_.write_cursor(storage::feed_diverged_cursor, shard, storage::event_offset{1});
+  const auto stored = log_.sync_cursors([](std::string_view) { return false; });
+  shards_[shard.value].has_lost_feed = true;
+  is_quarantined_ = true;
+  if (on_quarantine_) on_quarantine_(check().error());
+  return stored.map([](const auto&) {});
 }
 
 void log_integrity::on_quarantine(std::function<void(const error&)> handler) {
@@ -111,7 +130,8 @@ void log_integrity::recheck_damage(storage::shard_id shard) {
 integrity_status log_integrity::status() const {
   integrity_status status{.scrubbed_batches = scrubbed_batches_, .scrub_passes = scrub_passes_};
   for (const auto& shard : shards_) {
-    status.shards_diverged += shard.is_quarantined ? 1 : 0;
+    status.shards_diverged += shard.is_quarantined || shard.has_lost_feed ? 1 : 0;
+    status.feeds_diverged += shard.has_lost_feed ? 1 : 0;
     status.shards_disputed += shard.is_disputed ? 1 : 0;
     status.shards_damaged += shard.damaged_index != 0 ? 1 : 0;
     status.digests_pending += shard.is_digest_pending ? 1 : 0;

@@ -13,6 +13,7 @@ namespace bv::runtime {
 
 struct integrity_status {
   std::uint64_t shards_diverged = 0;  ///< quarantined replicas
+  std::uint64_t feeds_diverged = 0;   ///< those of them that are feeds
   std::uint64_t shards_disputed = 0;  ///< replicas that differ from a peer, while neither is quarantined
   std::uint64_t shards_damaged = 0;   ///< logs with a corrupt batch and no peer to repair it
   std::uint64_t digests_pending = 0;
@@ -38,6 +39,8 @@ class log_integrity {
   void on_quarantine(std::function<void(const error&)> handler);
   /// Takes effect even if it cannot be stored. Waits for the disk. Errors: the journal's.
   result<void> quarantine(storage::shard_id shard, storage::log_index committed);
+  /// The same until the next start, for a feed with events that the replicas have lost. Error `feed_diverged`.
+  result<void> quarantine_feed(storage::shard_id shard);
 
   void set_verification(storage::shard_id shard, bool is_disputed, bool is_digest_pending);
 
@@ -55,7 +58,7 @@ class log_integrity {
 
  private:
   struct shard_state {
-    std::atomic<bool> is_quarantined{false}, is_disputed{false}, is_digest_pending{false};
+    std::atomic<bool> is_quarantined{false}, is_disputed{false}, is_digest_pending{false}, has_lost_feed{false};
     std::atomic<std::uint64_t> damaged_index{0};
     mutable std::mutex files;
   };

@@ -17,6 +17,7 @@ namespace bv::runtime {
 
 /// Continues with the membership that was stored while copies were partial, if there is one.
 void load_membership(storage::table_store& tables, membership& kept);
+result<void> forget_membership(storage::table_store& tables);
 
 /// Keeps a node's membership up to date with the log, and, where the shard of the cluster's membership is led,
 /// keeps that up to date with the world: says how the cluster was founded, which nodes have been silent

@@ -113,6 +113,7 @@ void node::start(std::function<void(result<void>)> ready) {
     if (auto begun = parts_->spawn_followers(); !begun) serves(std::move(begun));
     return;
   }
+  if (!parts_->feeds_discarded) return serves(parts_->feeds_discarded);
   if (auto listening = parts_->links->start(parts_->options.cluster->addresses); !listening)
     return serves(std::move(listening));
   parts_->start_shards([p = parts_.get(), serves](result<void> outcome) {

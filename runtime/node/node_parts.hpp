@@ -65,6 +65,7 @@ struct node::parts {
   std::unique_ptr<call_exchange> calls;
   std::optional<feed_source> feeds;
   std::vector<caf::actor> feed_workers;
+  result<void> feeds_discarded;  ///< start() reports its error
   transfer_permits permits;
   caf::actor heartbeats;
   caf::actor rounds, facts_watcher;
@@ -89,6 +90,7 @@ struct node::parts {
   /// The subscription cursors of all shards, each from a replica. Calls `done` on any thread.
   void read_cursors(std::function<void(result<std::vector<storage::stored_cursor>>)> done);
   void spawn_mirror();
+  result<void> discard_lost_feeds();
   void connect_feeds();
   void spawn_shards();
   void start_shards(std::function<void(result<void>)> started);

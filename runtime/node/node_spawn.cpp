@@ -114,6 +114,7 @@ deployments node::parts::deployments_of() {
 void node::parts::spawn_shards() {
   if (options.cluster) {
     who.emplace(options.cluster->founded, options.cluster->members);
+    feeds_discarded = discard_lost_feeds();
     load_membership(*store.tables, *who);
     links.emplace(options.cluster->self, *who, *options.cluster->net, time, options.notes);
     // The membership of a promoted cluster starts at level 1, and stays there while a founder is down.

@@ -11,7 +11,8 @@ error malformed_message() {
 timestamp stamp_at(event_log& log, storage::shard_id shard, storage::event_offset offset) {
   if (offset.value == 0) return {};
   const auto page = log.borrow_kept(shard, storage::event_offset{offset.value - 1}, 1, {});
-  return page && !page->events.empty() && page->events.front().offset == offset ? page->events.front().stamp : timestamp{};
+  return page && !page->events.empty() && page->events.front().offset == offset ? page->events.front().stamp
+                                                                                : timestamp{};
 }
 
 void put_event(bytes& out, const borrowed_event& event) {

@@ -123,7 +123,11 @@ bool feed_source::send_parts(node_id to, subscriber& receiver, bool needs_prompt
   for (const auto& part : sent) {
     const storage::shard_id shard{part.shard};
     auto& subscribed = receiver.shards.at(shard);
-    subscribed = {subscribed.filter, storage::event_offset{part.through}, part.index, part.leader, false,
+    subscribed = {subscribed.filter,
+                  storage::event_offset{part.through},
+                  part.index,
+                  part.leader,
+                  false,
                   part.through == part.after ? subscribed.unchecked_stamp : timestamp{}};
     if (!part.held) receiver.shards.erase(shard);
   }
@@ -147,7 +151,7 @@ frames::feed_part feed_source::make_part(storage::shard_id shard, const subscrip
   if (mutated("feed-progress-ahead-of-events") && part.through > part.after + 1 && !subscribed.needs_response)
     --part.through;
   part.filter_number = subscribed.filter ? subscribed.filter->number : 0;
-  if (const auto theirs = subscribed.unchecked_stamp; theirs != timestamp{} && !mutated("feed-history-not-compared")) {
+  if (const auto theirs = subscribed.unchecked_stamp; theirs != timestamp{}) {
     const auto own = stamp_at(around_.log, shard, subscribed.after);
     // If this replica does not lead, its own history may be the one that was lost.
     if (own != timestamp{} && own != theirs) part.differs = part.held = around_.log.led_here(shard);

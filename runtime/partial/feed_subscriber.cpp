@@ -18,7 +18,7 @@ void feed_subscriber::subscribe(node_id replica, std::uint64_t now_ms) {
                          .after = around_.end().value,
                          .filter_number = filter->number,
                          .filter = filter->number == confirmed_filter_ ? bytes() : filter->encode(),
-.after_stamp_ns = around_.end_stamp().ns});
+                         .after_stamp_ns = around_.end_stamp().ns});
 }
 
 void feed_subscriber::unsubscribe() {
@@ -67,7 +67,8 @@ void feed_subscriber::on_lost(node_id peer, std::uint64_t now_ms) {
 }
 
 void feed_subscriber::tick(std::uint64_t now_ms, bool is_awaited) {
-  if (source_.value == 0 || !around_.is_reachable(source_) || (!has_responded_ && now_ms >= sent_ms_ + response_ms_max)) {
+  if (source_.value == 0 || !around_.is_reachable(source_) ||
+      (!has_responded_ && now_ms >= sent_ms_ + response_ms_max)) {
     leader_ = {};
     return try_next_replica(now_ms);
   }

@@ -21,7 +21,7 @@ class cursor_announcer final : public mailed_actor {
 
   caf::behavior make_behavior() override {
     return {[this](const peer_link& link) {
-              if (link.up) announce([&](storage::shard_id shard, const frames::cursor& cursor) { links_.send(link.peer, shard, cursor); });
+              if (link.up) on_link_up(link.peer);
             },
             [this](const members_changed& mail) { on_members(mail.now); }};
   }
@@ -29,10 +29,20 @@ class cursor_announcer final : public mailed_actor {
  private:
   void announce(const std::function<void(storage::shard_id, const frames::cursor&)>& send) {
     if (integrity_.is_quarantined()) return;
-    const auto sent = deployed_.announce([&](storage::shard_id shard, const std::string& name, storage::event_offset offset) {
-      send(shard, {name, offset.value});
+    const auto sent =
+        deployed_.announce([&](storage::shard_id shard, const std::string& name, storage::event_offset offset) {
+          send(shard, {name, offset.value});
+        });
+    if (!sent)
+      deployed_.notes({note_level::warning, "cannot read the subscription cursors: " + describe(sent.error())});
+  }
+
+  /// Only a shard's replicas have its current cursors.
+  void on_link_up(node_id peer) {
+    announce([&](storage::shard_id shard, const frames::cursor& cursor) {
+      const bool both_hold = deployed_.log.holds(shard) && (!members_ || may_hold(members_->state, shard, peer.value));
+      if (both_hold || cursor.subscription.starts_with(deployment_cursor_prefix)) links_.send(peer, shard, cursor);
     });
-    if (!sent) deployed_.notes({note_level::warning, "cannot read the subscription cursors: " + describe(sent.error())});
   }
 
   /// Announces when a move begins, and again when it has ended.

@@ -36,7 +36,7 @@ void facts_watch::look() {
 
 void facts_watch::over(const result<void>& outcome) {
   looking_ = false;
-  if (!outcome && outcome.error().code != "stopping" && outcome.error().code != "replica_diverged")
+  if (!outcome && outcome.error().code != "stopping" && !outcome.error().code.ends_with("_diverged"))
     around_.notes({note_level::warning,
                    "the node is serving requests, but the read models used by commands may lag behind the cluster: " +
                        describe(outcome.error())});

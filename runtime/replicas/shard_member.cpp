@@ -295,14 +295,6 @@ void shard_member::level(std::uint64_t at_most_ms, level_handler done) {
   level_.wait(now_ms, now_ms + at_most_ms, std::move(done));
 }
 
-void shard_member::help_newcomer() {
-  if (std::exchange(asked_for_newcomer_, true)) return;
-  level(newcomer_ms_max, [this](const result<storage::log_index>& there) {
-    asked_for_newcomer_ = false;
-    if (there) replica_.on_level();
-  });
-}
-
 void shard_member::on_facts_level(const std::vector<node_id>& told) {
   check_clock();
   replica_.on_facts_level();
@@ -343,20 +335,6 @@ void shard_member::ask_for_end(std::uint64_t number) {
 void shard_member::on_end(std::uint64_t number, storage::log_index committed) {
   level_.on_end(number, committed);
   level_.go_on(around_.host.now_ms(), applied());
-}
-
-void shard_member::on_content(node_id from, frames::ask_end what) {
-  // Who does not know yet that all of before is committed would name too little.
-  if (!replica_.knows_end()) return;
-  replica_.group().read_barrier([this, from, number = what.number](const result<storage::log_index>& sure) {
-    if (!sure) return;
-    tell_committed(from);
-    const auto status = replica_.status();
-    const bool is_excluded = status.raft.configuration_committed && !replication::member(status.members, from);
-    // The index is not before that configuration.
-    const auto index = is_excluded ? std::max(*sure, status.raft.configuration_index) : *sure;
-    place_.links.send(from, shard_, frames::end{number, index.value, is_excluded});
-  });
 }
 
 /// A read barrier of `from` waits for the commit index. The followers of a resting group have it.

@@ -163,6 +163,7 @@ class shard_member final : private replication::transport {
   feed_subscriber feed_{feed_environment()};
   bool is_partial_ = false, is_settled_ = true, is_wanted_here_ = false;  ///< as the membership says
   bool has_substitute_ = false;  ///< this node counts as lost, and gets the shard back once that has ended
+  bool has_lost_feed_ = false;
   std::uint64_t feed_epoch_ = 0, led_at_ms_ = 0, drop_question_at_ms_ = 0;
   std::optional<std::uint64_t> drop_question_;
   std::optional<std::pair<std::uint64_t, storage::log_index>> length_question_;  ///< with the feed's index at the time

@@ -45,7 +45,7 @@ std::optional<storage::log_index> raft_group::find_conflict(const append_request
 
 void raft_group::disown(storage::log_index index, configuration& members) const {
   constexpr auto nobody = ~std::uint64_t{0};
-  if (index > excluded_at_ || mutated("emptied-server-votes")) return;
+  if (index > excluded_at_) return;
   for (auto& server : members.servers)
     if (server.id == self_.value) server.id = nobody;
 }
@@ -57,7 +57,7 @@ void raft_group::disown(start_point& point) const {
 
 bool raft_group::abstains_from(const body& what) const {
   if (!std::holds_alternative<vote_request>(what) && !std::holds_alternative<take_over>(what)) return false;
-  return around_.log.bounds(shard_).last < excluded_at_ && !mutated("emptied-server-votes");
+  return around_.log.bounds(shard_).last < excluded_at_;
 }
 
 }  // namespace bv::replication

@@ -22,6 +22,7 @@ std::vector<mutant> found_mutants() {
 std::vector<mutant> regression_mutants() {
   return {
       {"served-while-starting", "A single node decides commands before its read models are open.", "facts_known"},
+      {"lost-feed-ignored", "A node keeps the rows of events that a shard's replicas have lost.", "read_models_follow"},
       {"followers-start-after-stop", "A node that is stopped while it starts still spawns its log followers.",
        "crashes"},
       {"forgotten-leader-ignored",

@@ -43,7 +43,7 @@ class sim_node {
     switchboard* board = nullptr;
     replica_book* replicas = nullptr;
     const std::vector<std::unique_ptr<sim_node>>* nodes = nullptr;  ///< all of the world, for the parts of a backup
-    std::string suffix = {};  ///< of the name and address of a second copy
+    std::string suffix = {};                                        ///< of the name and address of a second copy
   };
   sim_node(std::uint16_t number, environment around);
   ~sim_node();
@@ -83,6 +83,7 @@ class sim_node {
   /// What the running process reports about itself.
   struct alarms {
     bool quarantined = false, disputed = false;
+    bool needs_restart = false;  ///< it is quarantined only because of its feeds
     bool clock_skewed = false;
     bool expelled = false;  ///< as the second process of a member
   };

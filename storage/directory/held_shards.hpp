@@ -12,6 +12,10 @@ namespace bv::storage {
 inline constexpr std::string_view feed_cursor = "replication/feed/index";
 /// The end of the feed, plus 1. It stays when the shard is held again, so it also shows that the shard once had a feed.
 inline constexpr std::string_view feed_end_cursor = "replication/feed/end";
+/// The stamp of the event at that end.
+inline constexpr std::string_view feed_stamp_cursor = "replication/feed/stamp";
+/// Not 0 if the feed had events that the replicas have lost, until the read models were discarded.
+inline constexpr std::string_view feed_diverged_cursor = "replication/feed/diverged";
 
 /// Whether the journal has the shard's log, as opposed to a feed's position.
 inline result<bool> holds_shard(journal& log, shard_id shard) {

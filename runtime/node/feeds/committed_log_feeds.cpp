@@ -18,7 +18,6 @@ namespace {
 
 /// Of all shards together.
 constexpr std::size_t tails_size_bytes_max = std::size_t{32} << 20;
-constexpr std::string_view end_stamp_cursor = "replication/feed/stamp";
 constexpr std::uint64_t between_stores_ms = 1'000;
 
 }  // namespace
@@ -55,7 +54,7 @@ void committed_log::connect(shard_calls& calls, std::uint64_t seed, const shard_
     holdings_[shard].applied = state.fed->stored_index = index - 1;
     state.committed = std::max<std::uint64_t>(end, 1) - 1;
     state.fed->has_position = index > 1;
-    const auto stamp = store_.log->read_cursor(end_stamp_cursor, shard).value_or(storage::event_offset{});
+    const auto stamp = store_.log->read_cursor(storage::feed_stamp_cursor, shard).value_or(storage::event_offset{});
     state.fed->end_stamp = timestamp{static_cast<std::int64_t>(stamp.value)};
     stamps_.commit(shard, storage::log_index{index - 1}, {});
   }
@@ -142,9 +141,10 @@ void committed_log::maintain(storage::shard_id shard, std::uint64_t now_ms) {
 void committed_log::store_position(storage::shard_id shard) {
   auto& state = *shards_[shard.value];
   state.fed->stored_index = holdings_[shard].applied;
-  store_.log->write_cursor(end_stamp_cursor, shard, {});
+  store_.log->write_cursor(storage::feed_stamp_cursor, shard, {});
   store_.log->write_cursor(storage::feed_end_cursor, shard, end(shard).next());
-  store_.log->write_cursor(end_stamp_cursor, shard, storage::event_offset{static_cast<std::uint64_t>(end_stamp(shard).ns)});
+  store_.log->write_cursor(storage::feed_stamp_cursor, shard,
+                           storage::event_offset{static_cast<std::uint64_t>(end_stamp(shard).ns)});
   store_.log->write_cursor(storage::feed_cursor, shard, storage::event_offset{state.fed->stored_index + 1});
 }
 

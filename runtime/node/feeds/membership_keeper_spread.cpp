@@ -24,6 +24,11 @@ void load_membership(storage::table_store& tables, membership& kept) {
   if (members::contract::decode(bytes(in.rest), state)) kept.update(version, std::move(state));
 }
 
+result<void> forget_membership(storage::table_store& tables) {
+  BV_ASSIGN(const auto table, tables.open(members_table));
+  return table->write({{bytes(members_row), std::nullopt}});
+}
+
 void membership_keeper::accept(std::uint64_t version, const bytes& encoded, members::state state) {
   const auto before = around_.kept.now();
   const bool is_partial = state.partial || before->state.partial;
@@ -40,8 +45,8 @@ void membership_keeper::accept(std::uint64_t version, const bytes& encoded, memb
 void membership_keeper::send_members(node_id to, bool with_state) {
   if (!around_.links.understands(to, feature::partial_copies)) return;
   const auto known = around_.kept.now();
-  around_.links.send(to, {},
-                     frames::known_members{known->version, with_state ? members::contract::encode(known->state) : bytes()});
+  around_.links.send(
+      to, {}, frames::known_members{known->version, with_state ? members::contract::encode(known->state) : bytes()});
 }
 
 void membership_keeper::on_members(node_id from, const frames::known_members& sent) {

@@ -5,9 +5,12 @@
 #include <utility>
 
 #include "base/threads/nonblocking.hpp"
+#include "runtime/node/membership_keeper.hpp"
 #include "runtime/node/node_parts.hpp"
 #include "runtime/partial/remote_views.hpp"
 #include "runtime/random.hpp"
+#include "runtime/read_models/drop_read_model.hpp"
+#include "storage/directory/held_shards.hpp"
 
 namespace bv::runtime {
 namespace {
@@ -25,6 +28,24 @@ void run_on(const caf::actor_addr& address, duration delay, std::function<void()
 }  // namespace
 
 shard_calls* node::calls() { return parts_->calls.get(); }
+
+/// The mark is cleared last, so that the next start repeats what a crash has interrupted.
+result<void> node::parts::discard_lost_feeds() {
+  for (storage::shard_id shard{0}; shard.value < options.shards; shard = shard.next()) {
+    BV_ASSIGN(const auto mark, store.log->read_cursor(storage::feed_diverged_cursor, shard));
+    if (mark.value == 0) continue;
+    options.notes({note_level::warning, "the read models are rebuilt, because the replicas of shard " +
+                                            std::to_string(shard.value) + " have lost events"});
+    for (const auto& rules : options.projections) BV_TRY(drop_read_model(*store.tables, rules->name()));
+    BV_TRY(forget_membership(*store.tables));
+    BV_TRY(store.derived->flush());
+    store.log->write_cursor(storage::feed_stamp_cursor, shard, {});
+    for (const auto name : {storage::feed_cursor, storage::feed_end_cursor})
+      store.log->write_cursor(name, shard, storage::event_offset{1});
+    store.log->write_cursor(storage::feed_diverged_cursor, shard, {});
+  }
+  return {};
+}
 
 void node::parts::connect_feeds() {
   const auto spawn_worker = [this] {

@@ -20,6 +20,8 @@ constexpr std::uint64_t leaderless_copy_ms_max = 2'000;
 constexpr std::uint64_t between_drop_questions_ms = 500;
 constexpr std::uint64_t question_numbers = std::uint64_t{1} << 63U;
 
+bool drops_early() { return mutated("copy-dropped-too-early"); }
+
 }  // namespace
 
 feed_subscriber::environment shard_member::feed_environment() {
@@ -34,7 +36,8 @@ feed_subscriber::environment shard_member::feed_environment() {
 
 /// If a quorum has lost committed batches, this node's read models may have events that no replica has any more.
 void shard_member::apply_part(frames::feed_part part) {
-  if (part.differs) return quarantine_feed();
+  if (part.differs) quarantine_feed();
+  if (has_lost_feed_) return;
   if (part.index < applied().value && part.leader == feed_.source().value) {
     // A deposed leader may be behind. One that a quorum confirms after the question cannot be.
     length_question_ = {around_.host.random_below(question_numbers), applied()};
@@ -44,8 +47,8 @@ void shard_member::apply_part(frames::feed_part part) {
 }
 
 void shard_member::quarantine_feed() {
-  if (place_.integrity.is_quarantined()) return;
-  const auto stored = place_.integrity.quarantine(shard_, {});
+  if (mutated("lost-feed-ignored") || std::exchange(has_lost_feed_, true)) return;
+  const auto stored = place_.integrity.quarantine_feed(shard_);
   around_.notes({note_level::error, describe(stored ? place_.integrity.check().error() : stored.error())});
 }
 
@@ -67,7 +70,7 @@ bool shard_member::should_release() {
   if (replica_.raft_leader().value != 0 || is_settled_ || !is_partial_ || led_at_ms_ == 0) led_at_ms_ = now_ms;
   if (!is_partial_ || replica_.leads()) return false;
   if (replica_.joining() || now_ms >= led_at_ms_ + leaderless_copy_ms_max) return true;
-  return !is_wanted_here_ && (is_settled_ || !replica_.votes() || mutated("copy-dropped-too-early"));
+  return !is_wanted_here_ && (is_settled_ || !replica_.votes() || drops_early());
 }
 
 bool shard_member::try_hold() {
@@ -101,6 +104,14 @@ void shard_member::show_feed() {
   if (replica_.joining() && place_.log.has_position(shard_)) replica_.on_level();
 }
 
+void shard_member::help_newcomer() {
+  if (std::exchange(asked_for_newcomer_, true)) return;
+  level(newcomer_ms_max, [this](const result<storage::log_index>& there) {
+    asked_for_newcomer_ = false;
+    if (there) replica_.on_level();
+  });
+}
+
 void shard_member::tick_feed() {
   const auto now_ms = around_.host.now_ms();
   if (is_fed() && replica_.has_begun()) feed_.tick(now_ms, level_.any() || elsewhere_.any());
@@ -108,17 +119,30 @@ void shard_member::tick_feed() {
   // A read that began before the shard was held may still have to be repeated.
   if (is_fed() || is_partial_ || drop_question_at_ms_ != 0) place_.log.maintain(shard_, now_ms);
   if (!is_fed() || is_wanted_here_ || !replica_.has_copy() || stopping_ || place_.integrity.is_quarantined()) return;
-  if (mutated("copy-dropped-too-early")) return replica_.drop_copy({});
+  if (drops_early()) return replica_.drop_copy({});
   if (!is_settled_ || has_substitute_ || feed_.leader().value == 0 || now_ms < drop_question_at_ms_) return;
   drop_question_at_ms_ = now_ms + between_drop_questions_ms;
   drop_question_ = around_.host.random_below(question_numbers);
   place_.links.send(feed_.leader(), shard_, frames::ask_end{*drop_question_});
 }
 
+void shard_member::on_content(node_id from, frames::ask_end what) {
+  // Who does not know yet that all of before is committed would name too little.
+  if (!replica_.knows_end()) return;
+  replica_.group().read_barrier([this, from, number = what.number](const result<storage::log_index>& sure) {
+    if (!sure) return;
+    tell_committed(from);
+    const auto status = replica_.status();
+    const bool is_excluded = status.raft.configuration_committed && !replication::member(status.members, from);
+    // The index is not before that configuration.
+    const auto index = is_excluded ? std::max(*sure, status.raft.configuration_index) : *sure;
+    place_.links.send(from, shard_, frames::end{number, index.value, is_excluded});
+  });
+}
+
 /// An append request since the question has cancelled it, because this node may have acknowledged that.
 void shard_member::on_content(node_id, frames::end what) {
-  if (length_question_ && length_question_->first == what.number && what.committed < length_question_->second.value &&
-      !mutated("feed-history-not-compared"))
+  if (length_question_ && length_question_->first == what.number && what.committed < length_question_->second.value)
     return quarantine_feed();
   if (drop_question_ != what.number) return on_end(what.number, storage::log_index{what.committed});
   drop_question_.reset();

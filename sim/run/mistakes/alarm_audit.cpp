@@ -60,7 +60,8 @@ void alarm_audit::check_alarms() {
     const bool has_duplicate =
         last_duplicate_ != nullptr && last_duplicate_->is_admitted_duplicate() && last_duplicate_->id() == node->id();
     if (raised.quarantined) {
-      const bool is_expected = has_duplicate || world_.replicas().is_diverged(node->id().value) || may_have_lost_feed(*node);
+      const bool is_expected =
+          has_duplicate || world_.replicas().is_diverged(node->id().value) || may_have_lost_feed(*node);
       has_reported_fork_ = has_reported_fork_ || (!is_expected && world_.replicas().has_fork());
       check_alarm(*node, "replica_diverged", is_expected || has_reported_fork_);
     }
@@ -82,7 +83,7 @@ void alarm_audit::check_quarantine(sim_node& node, bool is_overdue) {
   if (!node.up() || node.paused() || node.stopping() || !world_.belongs(node)) return;
   const auto raised = node.raised_alarms();
   if (raised.quarantined) {
-    if (!node.disk().failing()) quarantined_[node.id().value] = node.life();
+    if (!node.disk().failing() && !raised.needs_restart) quarantined_[node.id().value] = node.life();
     if (node.serving()) unreported(node.name() + " is ready although it is quarantined");
   } else if (const auto earlier = quarantined_.find(node.id().value); earlier != quarantined_.end()) {
     // A new process has until the next check to read its disk.

@@ -42,16 +42,24 @@ void simulated_operator::follow_runbooks() {
   if (replacement_ && continue_replacement(*replacement_)) replacement_.reset();
   if (finish_stage_ || replacement_) return;
 
-  const auto alarmed = std::ranges::find_if(nodes, [this](const auto& node) {
-    const auto raised = node->raised_alarms();
-    // A member of a larger cluster must end its clock alarm by itself.
-    return raised.quarantined || (raised.clock_skewed && !tolerates_one_failure(env_.what.where));
-  });
+  // Restarts come first, because a replacement needs leaders.
+  auto alarmed = std::ranges::find_if(nodes, [](const auto& node) { return node->raised_alarms().needs_restart; });
+  if (alarmed == nodes.end())
+    alarmed = std::ranges::find_if(nodes, [this](const auto& node) {
+      const auto raised = node->raised_alarms();
+      // A member of a larger cluster must end its clock alarm by itself.
+      return raised.quarantined || (raised.clock_skewed && !tolerates_one_failure(env_.what.where));
+    });
   if (alarmed == nodes.end()) return alarm_since_.reset();
   if (!alarm_since_) alarm_since_ = now();
   if (now() - *alarm_since_ < operator_reaction_time) return;
   alarm_since_.reset();
   auto& node = **alarmed;
+  if (node.raised_alarms().needs_restart) {
+    tell(node, "the operator restarts the node");
+    hold_down(node);
+    return require(release(node));
+  }
   if (node.raised_alarms().quarantined) return require(replace(node));
   tell(node, node.supervisor()->accept() ? "the operator accepts the clock" : "the clock cannot be accepted");
 }

@@ -38,6 +38,7 @@ sim_node::alarms sim_node::raised_alarms() const {
   const auto integrity = process_->actors->integrity().status();
   return {.quarantined = integrity.shards_diverged > 0,
           .disputed = integrity.shards_disputed > 0,
+          .needs_restart = integrity.feeds_diverged > 0 && integrity.feeds_diverged == integrity.shards_diverged,
           .clock_skewed = supervisor_ && supervisor_->is_skewed(),
           .expelled = is_expelled_};
 }

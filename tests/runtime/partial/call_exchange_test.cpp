@@ -29,7 +29,8 @@ struct three_nodes {
       nodes.emplace_back(call_exchange::environment{
           .self = node_id{id},
           .holdings = holdings.back(),
-          .send = [this, id](node_id to, auto, frames::content frame) { return deliver(node_id{id}, to, std::move(frame)); },
+          .send = [this, id](node_id to, auto,
+                             frames::content frame) { return deliver(node_id{id}, to, std::move(frame)); },
           .replicas_of = [this](auto) { return reachable; },
           .schedule = [this](duration delay, auto action) { time.after(delay, std::move(action)); },
           .may_wait = [] { return false; }});
@@ -105,7 +106,8 @@ TEST_CASE("remote reads: an actor's read is pending until the page is there, als
   for (const auto* const type : {"cart", "order", "cart", "cart"}) log.add(type);
   serve_log_reads(cluster.nodes[1], log);
   int wake_ups = 0;
-  const auto reads = std::make_shared<remote_reads>(storage::shard_id{}, cluster.nodes[0], [&](const auto&) { ++wake_ups; });
+  const auto reads =
+      std::make_shared<remote_reads>(storage::shard_id{}, cluster.nodes[0], [&](const auto&) { ++wake_ups; });
   const std::vector<event_interest> carts{{"cart"}};
   const auto read = [&] { return reads->page({storage::event_offset{1}, storage::event_offset{3}, 1000, carts}); };
 

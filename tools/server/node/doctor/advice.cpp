@@ -50,6 +50,7 @@ advice advice_for(std::string_view code) {
        "restart a member with an empty directory and run `bv admin replace NODE`; restore a single node"},
       {"log_damaged", "start all members so that they repair it; restore a single node; reseed a follower region",
        "the log has corrupt batches"},
+      {"feed_diverged", "restart the node, which rebuilds its read models"},
       {"replica_diverged", "run `bv admin check`, save the data with `bv admin backup --as-is`, and replace the node"},
       {"replicas_disagree", "start the missing voters, then run `bv admin check`",
        "replicas of a shard differ, and no quorum has the same history"},

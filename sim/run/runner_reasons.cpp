@@ -117,8 +117,9 @@ void add_node_unrest(sim_node& node, unrest_details& found) {
   }
 
   if (const auto shard = node.misplaced_shard())
-    found[unrest::membership_change].push_back(name + " has not " + (node.holds(*shard) ? "released" : "copied or removed") +
-                                               " shard " + std::to_string(shard->value));
+    found[unrest::membership_change].push_back(name + " has not " +
+                                               (node.holds(*shard) ? "released" : "copied or removed") + " shard " +
+                                               std::to_string(shard->value));
   const auto metrics = node.actors().metrics();
   for (const auto& model : metrics.projections) {
     if (model.events_behind == 0) continue;

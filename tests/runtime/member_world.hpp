@@ -9,6 +9,8 @@
 #include <string>
 #include <vector>
 
+#include "runtime/node/committed_log.hpp"
+#include "runtime/partial/call_exchange.hpp"
 #include "runtime/random.hpp"
 #include "runtime/replicas/shard_member.hpp"
 #include "sim/world/event_heap.hpp"
@@ -99,6 +101,9 @@ class seat final : public runtime::shard_host,
   runtime::transfer_permits permits_;
   runtime::stamp_tracker stamps_{1, true};
   runtime::batch_fetcher fetcher_{0};
+  // Every seat holds the shard, so these have no feed and no calls.
+  std::optional<runtime::committed_log> log_;
+  std::optional<runtime::call_exchange> calls_;
   std::unique_ptr<runtime::shard_member> member_;
   std::unique_ptr<runtime::shard> shard_;
 };

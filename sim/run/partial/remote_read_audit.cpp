@@ -24,7 +24,8 @@ bool are_same(const result<event_list>& remote, const result<event_list>& local)
 }
 
 /// Reads the events up to `end`. A call that fails with `log_pending` can be repeated, and continues.
-std::function<result<event_list>()> page_reader(runtime::event_log& log, storage::shard_id shard, storage::event_offset end,
+std::function<result<event_list>()> page_reader(runtime::event_log& log, storage::shard_id shard,
+                                                storage::event_offset end,
                                                 std::vector<runtime::event_interest> wanted) {
   return [&log, shard, end, wanted = std::move(wanted), at = storage::event_offset{},
           events = event_list()]() mutable -> result<event_list> {
@@ -69,7 +70,8 @@ void runner::audit_remote_reads() {
       if (!are_same(complete(page_reader(remote, shard, end, kind)), page_reader(local, shard, end, kind)()))
         report("events of one kind");
       const auto count = std::min<std::size_t>(event.version, history_events_max);
-      if (!are_same(complete([&] { return remote.history(event.entity, 0, count); }), local.history(event.entity, 0, count)))
+      if (!are_same(complete([&] { return remote.history(event.entity, 0, count); }),
+                    local.history(event.entity, 0, count)))
         report("histories of " + event.entity.text());
     }
   }

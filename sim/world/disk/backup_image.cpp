@@ -30,7 +30,8 @@ result<backup_image> backup_image::take(const sources& disks, const runtime::log
   std::vector<storage::restored_shard> ends;
   for (storage::shard_id shard; shard.value < static_cast<std::uint16_t>(cut.last.size()); ++shard.value) {
     auto& journal = *disks[shard.value].journal;
-    if (disks[shard.value].committed < cut.last[shard.value]) return storage::missing_batch(shard, cut.last[shard.value]);
+    if (disks[shard.value].committed < cut.last[shard.value])
+      return storage::missing_batch(shard, cut.last[shard.value]);
     auto& log = image.logs.emplace_back();
     auto& end = ends.emplace_back();
     while (end.last < cut.last[shard.value]) {

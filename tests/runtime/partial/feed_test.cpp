@@ -1,7 +1,7 @@
 // A feed from its source to its readers, without a cluster. The scenarios `partial_storm` and `partial_growth` run the
 // rest in nodes.
 // covers: runtime/partial/event_coding.cpp runtime/partial/remote_views.cpp runtime/node/feeds/*.cpp
-// covers: runtime/replicas/feeds/*.cpp
+// covers: runtime/replicas/feeds/*.cpp sim/run/partial/remote_read_audit.cpp
 #include <doctest/doctest.h>
 #include <rapidcheck.h>
 

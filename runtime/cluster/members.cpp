@@ -265,8 +265,9 @@ decision on(const state& now, const regain& wish, const context& about) {
   if (!who) return std::vector<event>{};
   story of(now, about.now);
   const auto& zone = knows_zones(now) ? wish.zone : who->zone;
-  if (wish.feature_level != who->feature_level || wish.address != who->address || zone != who->zone)
-    of.add(described{wish.id, wish.feature_level, wish.address, about.now, zone});
+  if (wish.feature_level != who->feature_level || wish.address != who->address)
+    of.add(described{wish.id, wish.feature_level, wish.address, about.now});
+  if (zone != who->zone) of.add(zoned{wish.id, zone, about.now});
   if (who->standing == standing::lost) {
     of.add(stood{wish.id, standing::active, about.now});
     return_votes(of, now, wish.id);

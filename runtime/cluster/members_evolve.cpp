@@ -82,7 +82,9 @@ void apply(state& to, const described& fact) {
   if (!who) return;
   who->feature_level = fact.feature_level;
   who->address = fact.address;
-  who->zone = fact.zone;
+}
+void apply(state& to, const zoned& fact) {
+  if (auto* const who = mutable_node(to, fact.id)) who->zone = fact.zone;
 }
 void apply(state& to, const placed& fact) {
   auto& shard = to.shards.at(fact.shard);

@@ -141,7 +141,7 @@ struct Founded {
 }
 struct Joined { node @0 :Identity; at @1 :Int64 $Bv.instant; }
 struct Stood { id @0 :UInt64; standing @1 :Standing; at @2 :Int64 $Bv.instant; }
-struct Described { id @0 :UInt64; featureLevel @1 :UInt32; address @2 :Text; at @3 :Int64 $Bv.instant; zone @4 :Text; }
+struct Described { id @0 :UInt64; featureLevel @1 :UInt32; address @2 :Text; at @3 :Int64 $Bv.instant; }
 struct Placed { shard @0 :UInt16; voters @1 :List(UInt64); at @2 :Int64 $Bv.instant; }
 struct Settled { shard @0 :UInt16; revision @1 :UInt32; at @2 :Int64 $Bv.instant; }
 struct Balancing { on @0 :Bool; at @1 :Int64 $Bv.instant; }
@@ -149,6 +149,8 @@ struct Removed { id @0 :UInt64; name @1 :Text; at @2 :Int64 $Bv.instant; }
 struct ReplicasChanged { replicas @0 :UInt16; at @1 :Int64 $Bv.instant; }
 
 struct CopiesChanged { partial @0 :Bool; at @1 :Int64 $Bv.instant; }
+# Not a field of Described, which is stored during an upgrade: a new field there would prevent a rollback in place.
+struct Zoned { id @0 :UInt64; zone @1 :Text; at @2 :Int64 $Bv.instant; }
 
 struct Event {
   union {
@@ -162,5 +164,6 @@ struct Event {
     removed @7 :Removed;
     replicasChanged @8 :ReplicasChanged;
     copiesChanged @9 :CopiesChanged;
+    zoned @10 :Zoned;
   }
 }

@@ -10,7 +10,7 @@
 #include "base/bytes.hpp"
 #include "base/result.hpp"
 #include "runtime/replication/types.hpp"
-#include "storage/directory/restored_part.hpp"
+#include "storage/holdings/restored_part.hpp"
 
 namespace bv::runtime {
 

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "base/mutation.hpp"
-#include "storage/directory/held_shards.hpp"
+#include "storage/holdings/held_shards.hpp"
 
 namespace bv::runtime {
 namespace {

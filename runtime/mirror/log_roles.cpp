@@ -11,8 +11,8 @@
 #include "storage/backup/cursors.hpp"
 #include "storage/backup/epoch.hpp"
 #include "storage/derived_store.hpp"
-#include "storage/directory/held_shards.hpp"
-#include "storage/directory/restored_part.hpp"
+#include "storage/holdings/held_shards.hpp"
+#include "storage/holdings/restored_part.hpp"
 #include "storage/log_rules.hpp"
 
 namespace bv::runtime {

@@ -8,7 +8,7 @@
 #include "base/threads/nonblocking.hpp"
 #include "runtime/replication/copy_limits.hpp"
 #include "runtime/replication/raft_group.hpp"
-#include "storage/directory/held_shards.hpp"
+#include "storage/holdings/held_shards.hpp"
 
 namespace bv::replication {
 

@@ -10,7 +10,7 @@
 #include "base/schema/runtime/stored.hpp"
 #include "runtime/node/router.hpp"
 #include "storage/batch.hpp"
-#include "storage/directory/held_shards.hpp"
+#include "storage/holdings/held_shards.hpp"
 #include "storage/store.hpp"
 
 namespace bv::sim {

@@ -10,7 +10,7 @@
 #include "storage/backup/dropped_records.hpp"
 #include "storage/backup/files.hpp"
 #include "storage/backup/walk.hpp"
-#include "storage/directory/held_shards.hpp"
+#include "storage/holdings/held_shards.hpp"
 #include "storage/log_rules.hpp"
 #include "storage/rocks/files/wal.hpp"
 #include "storage/rocks/rocks_journal.hpp"

@@ -1,7 +1,7 @@
 #include "base/assert.hpp"
 #include "storage/batch.hpp"
 #include "storage/compaction/ranges.hpp"
-#include "storage/directory/held_shards.hpp"
+#include "storage/holdings/held_shards.hpp"
 #include "storage/log_rules.hpp"
 #include "storage/memory/memory_state.hpp"
 

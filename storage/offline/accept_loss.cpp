@@ -6,7 +6,7 @@
 #include "storage/backup/cursors.hpp"
 #include "storage/backup/epoch.hpp"
 #include "storage/backup/files.hpp"
-#include "storage/directory/held_shards.hpp"
+#include "storage/holdings/held_shards.hpp"
 #include "storage/rocks/files/directory_check.hpp"
 #include "storage/rocks/files/folder_lock.hpp"
 #include "storage/rocks/files/wal.hpp"

@@ -4,7 +4,7 @@
 #include <string>
 
 #include "storage/backup/restore.hpp"
-#include "storage/directory/restored_part.hpp"
+#include "storage/holdings/restored_part.hpp"
 
 namespace bv::storage {
 

@@ -9,7 +9,7 @@
 #include "storage/batch.hpp"
 #include "storage/compaction/ranges.hpp"
 #include "storage/cursors/history_key.hpp"
-#include "storage/directory/held_shards.hpp"
+#include "storage/holdings/held_shards.hpp"
 #include "storage/log_rules.hpp"
 
 namespace bv::storage {

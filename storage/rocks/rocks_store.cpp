@@ -3,8 +3,8 @@
 #include <filesystem>
 
 #include "storage/coding.hpp"
-#include "storage/directory/held_shards.hpp"
-#include "storage/directory/restored_part.hpp"
+#include "storage/holdings/held_shards.hpp"
+#include "storage/holdings/restored_part.hpp"
 #include "storage/replay.hpp"
 #include "storage/rocks/derived_db.hpp"
 #include "storage/rocks/files/directory_check.hpp"

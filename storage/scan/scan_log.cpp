@@ -1,7 +1,7 @@
 #include "storage/scan/scan_log.hpp"
 
 #include "base/assert.hpp"
-#include "storage/directory/held_shards.hpp"
+#include "storage/holdings/held_shards.hpp"
 #include "storage/log_rules.hpp"
 #include "storage/replay.hpp"
 #include "storage/rocks/log_db.hpp"

@@ -11,21 +11,19 @@ import tempfile
 import threading
 import unittest
 import urllib.request
-from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from http.server import ThreadingHTTPServer
 from pathlib import Path
 from typing import Any
 
 from bv_node import Answer, Node, binary, eventually, suspend, temporary_folder
 from remote_handlers import Handler, Json, compile_project
+from remote_locks import Locks
 
 PROJECT = Path(__file__).parent / "remote_project"
 BUILD = tempfile.TemporaryDirectory(prefix="bv-e2e-")
 ORIGINAL = ["node", f"{BUILD.name}/handler.js"]
 EDITED = ["env", "EDITED=1", *ORIGINAL]
 WIDE = 2**53 + 1
-FILES = {"/latin": ("application/json; charset=ISO-8859-1", '"Köln"'.encode("latin-1")),
-         "/marked": ("application/json", '"Köln"'.encode("utf-8-sig")),
-         "/binary": ("image/png", b"\x89\x00\xff")}
 
 
 def setUpModule() -> None:
@@ -36,26 +34,6 @@ def setUpModule() -> None:
 def line_of(comment: str) -> str:
     lines = (PROJECT / "handler.ts").read_text().splitlines()
     return f"handler.ts:{[line.endswith('// ' + comment) for line in lines].index(True) + 1}"
-
-
-class Locks(BaseHTTPRequestHandler):
-    """A service that remembers the callback URL of a POST, and has only FILES to GET."""
-    urls: list[str] = []
-
-    def do_POST(self) -> None:
-        self.urls.append(json.loads(self.rfile.read(int(self.headers["Content-Length"])))["url"])
-        self.respond(201)
-
-    def do_GET(self) -> None:
-        if self.path in FILES:
-            self.respond(200, *FILES[self.path])
-        else:
-            self.respond(404)
-
-    def respond(self, status: int, content_type: str = "application/json", content: bytes = b"") -> None:
-        body = content or json.dumps({"path": self.path}).encode()
-        head = f"HTTP/1.1 {status} So\r\nConnection: close\r\nContent-Type: {content_type}\r\nContent-Length: {len(body)}\r\n\r\n"
-        self.wfile.write(head.encode() + body)
 
 
 class remote_sagas_test(unittest.TestCase):

@@ -16,7 +16,7 @@
 #include "sim/observe/breach.hpp"
 #include "sim/plan/playbook.hpp"
 #include "sim/world/batch_records.hpp"
-#include "storage/directory/held_shards.hpp"
+#include "storage/holdings/held_shards.hpp"
 #include "storage/store.hpp"
 
 namespace bv::chaos {

@@ -24,7 +24,7 @@ struct Hello {
   reservedNames @12 :List(Text) $Bv.doc("Types (type:NAME) and sagas (saga:NAME) of applications that are off and have stored data.");
   settingDigests @13 :List(UInt64) $Bv.doc("Of the settings that all nodes must share: a hash of the name in the upper half, and of the value in the lower.");
   partNumber @14 :UInt16;
-  partCount @15 :UInt16 $Bv.doc("Not 0 if the node's log is one part of a restore. See storage/directory/restored_part.hpp.");
+  partCount @15 :UInt16 $Bv.doc("Not 0 if the node's log is one part of a restore. See storage/holdings/restored_part.hpp.");
   partFingerprint @16 :UInt64;
   partTerm @17 :UInt64;
   zone @18 :Text $Bv.maxLength(64) $Bv.pattern("[A-Za-z0-9._-]*") $Bv.doc("The [node] zone; empty if it has none.");

@@ -11,7 +11,7 @@
 #include "runtime/partial/remote_reads.hpp"
 #include "runtime/shard_of.hpp"
 #include "storage/backup/cursors.hpp"
-#include "storage/directory/held_shards.hpp"
+#include "storage/holdings/held_shards.hpp"
 
 namespace bv::runtime {
 namespace {

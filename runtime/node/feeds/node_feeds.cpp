@@ -10,7 +10,7 @@
 #include "runtime/partial/remote_views.hpp"
 #include "runtime/random.hpp"
 #include "runtime/read_models/drop_read_model.hpp"
-#include "storage/directory/held_shards.hpp"
+#include "storage/holdings/held_shards.hpp"
 
 namespace bv::runtime {
 namespace {

@@ -14,30 +14,12 @@ from bv_node import Node, binary, eventually, hosting, long_only, temporary_fold
 from caf_clients import gateway_settings
 from checked import Checked, bearer, code_of
 from cluster import Cluster, admin, at_rest
+from diaries import DOMAIN
 from event_stream import Stream
 from mock_service import MockService
 
 NAMES, SHARDS = tuple("abcde"), 5
 TRACE_ID = "4bf92f3577b34da6a3ce929d0e0e4736"
-DOMAIN = """
-aggregate("diary", {
-  state = {text = "text"}, commands = {write = {text = "text"}, close = {}},
-  events = {wrote = {text = "text"}, closed = {deletes = true}},
-  decide = function(state, command) return command[1] == "close" and {"closed"} or {"wrote", text = command.text} end,
-  evolve = function(state, event) if event[1] == "wrote" then state.text = event.text end end})
-view("diaries", {
-  row = {id = "text", text = "text"}, handles_deletion = true,
-  on = {["diary.wrote"] = function(event, rows, meta) rows:put({meta.id}, {id = meta.id, text = event.text}) end,
-        ["diary.closed"] = function(event, rows, meta) rows:remove({meta.id}) end},
-  queries = {list_diaries = {route = "/api/diaries", ask = function(query, rows) return rows:page({}) end}}})
-
-saga("part", {input = {}, run = function(run) run:call(to("diary", "of-" .. run.id, {"write", text = "done"})) end})
-saga("job", {input = {}, run = function(run) run:call(to_saga("part", run.id, {})) end})
-saga("waiter", {input = {}, run = function(run)
-  run:call(to_saga("part", run.id, {}))
-  run:wait("go")
-end})
-"""
 
 
 def read_until(stream, markers):

@@ -3,7 +3,7 @@
 
 #include <doctest/doctest.h>
 
-#include "storage/directory/held_shards.hpp"
+#include "storage/holdings/held_shards.hpp"
 #include "tests/runtime/replication/cluster.hpp"
 
 namespace bv::replication::copy_tests {

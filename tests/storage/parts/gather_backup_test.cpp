@@ -3,7 +3,7 @@
 
 #include <random>
 
-#include "storage/directory/held_shards.hpp"
+#include "storage/holdings/held_shards.hpp"
 #include "tests/storage/backup/backups.hpp"
 
 namespace bv::storage {

@@ -1,4 +1,4 @@
-// covers: storage/directory/restored_part.cpp
+// covers: storage/holdings/restored_part.cpp
 #include "storage/parts/restore_part.hpp"
 
 #include "storage/backup/epoch.hpp"

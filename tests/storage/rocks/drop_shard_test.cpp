@@ -1,11 +1,11 @@
-// covers: storage/rocks/log/log_db_drop.cpp storage/rocks/files/reclaimer.cpp storage/directory/held_shards.hpp
+// covers: storage/rocks/log/log_db_drop.cpp storage/rocks/files/reclaimer.cpp storage/holdings/held_shards.hpp
 #include <doctest/doctest.h>
 
 #include <chrono>
 #include <random>
 #include <thread>
 
-#include "storage/directory/held_shards.hpp"
+#include "storage/holdings/held_shards.hpp"
 #include "storage/rocks/rocks_journal.hpp"
 #include "storage/usage/store_sizes.hpp"
 #include "tests/storage/batches.hpp"

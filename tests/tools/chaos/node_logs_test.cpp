@@ -5,7 +5,7 @@
 #include "actors/shop/commerce/contracts/cart.hpp"
 #include "base/schema/cluster/members.hpp"
 #include "storage/batch.hpp"
-#include "storage/directory/held_shards.hpp"
+#include "storage/holdings/held_shards.hpp"
 #include "storage/store.hpp"
 #include "tests/storage/batches.hpp"
 #include "tests/storage/worlds.hpp"

@@ -7,7 +7,7 @@
 #include "protocols/services/settings.hpp"
 #include "runtime/order/stamp_bound.hpp"
 #include "sagas/engine/http/callback.hpp"
-#include "storage/directory/held_shards.hpp"
+#include "storage/holdings/held_shards.hpp"
 #include "storage/rocks/files/directory_check.hpp"
 #include "storage/usage/store_sizes.hpp"
 #include "tools/server/node/apps/app_advice.hpp"

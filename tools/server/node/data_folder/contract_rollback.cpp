@@ -9,7 +9,7 @@
 #include "protocols/cluster/certificates/whole_file.hpp"
 #include "storage/backup/files.hpp"
 #include "storage/coding.hpp"
-#include "storage/directory/held_shards.hpp"
+#include "storage/holdings/held_shards.hpp"
 #include "storage/log_rules.hpp"
 #include "storage/replay.hpp"
 #include "tools/server/node/data_folder/stored_contracts.hpp"

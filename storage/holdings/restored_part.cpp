@@ -1,4 +1,4 @@
-#include "storage/directory/restored_part.hpp"
+#include "storage/holdings/restored_part.hpp"
 
 #include "storage/journal.hpp"
 

@@ -74,8 +74,8 @@ result<sent_per_second> simulate(const simulated_load& load, std::uint64_t seed)
 }  // namespace
 
 result<bench_result> run_scale_messages(const bench_options& options) {
-  constexpr std::uint16_t default_shards = 81;
-  constexpr double default_rate = 50;
+  constexpr std::uint16_t default_shards = 27;
+  constexpr double default_rate = 200;
   const auto shards = options.shards.empty() ? default_shards : options.shards.front();
   const auto shoppers = std::ceil((options.rate > 0 ? options.rate : default_rate) * options.seconds);
   const auto seconds_per_shopper = (options.seconds + 1) / shoppers;

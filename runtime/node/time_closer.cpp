@@ -132,7 +132,7 @@ void time_closer::start_interval() {
   after(round_interval, [this] {
     in_interval_ = false;
     if (!round_) return begin_round();
-    if (!committing_) request_reports();
+    if (!committing_ && (!is_resting_ || stamps_.closed() < urgent_)) request_reports();
     start_interval();
   });
 }

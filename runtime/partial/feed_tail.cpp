@@ -8,8 +8,9 @@
 
 namespace bv::runtime {
 
-feed_tail::feed_tail(storage::shard_id shard, std::size_t size_bytes_max, std::uint64_t first_filter_number)
-    : shard_(shard), size_bytes_max_(size_bytes_max) {
+feed_tail::feed_tail(storage::shard_id shard, std::size_t size_bytes_max, std::uint64_t first_filter_number,
+                     std::size_t shard_count)
+    : shard_(shard), size_bytes_max_(size_bytes_max), long_lease_ms_(lease_ms * (1 + shard_count / shards_per_lease)) {
   filters_.push_back(std::make_shared<const feed_filter>(feed_filter{.number = first_filter_number / 2 + 1}));
 }
 
@@ -55,7 +56,8 @@ void feed_tail::expire(std::uint64_t now_ms) {
   while (!parts_.empty() && parts_.front().added_ms + part_age_ms_max < now_ms) drop_oldest();
   bool is_narrower = false;
   std::erase_if(leases_, [&](const lease& reader) {
-    const bool has_ended = reader.used_ms + lease_ms < now_ms;
+    const bool has_ended =
+        reader.used_ms + (reader.wanted.empty() || reader.is_prompt ? lease_ms : long_lease_ms_) < now_ms;
     is_narrower = is_narrower || (has_ended && reader.is_in_filter());
     return has_ended;
   });

@@ -15,17 +15,20 @@ namespace bv::runtime {
 
 /// The newest parts of one shard's feed, and the filter that its readers need.
 ///
-/// Readers do not register. One that misses events here twice within `lease_ms` has its interests added to the filter,
+/// Readers do not register. One that misses events here twice within a lease has its interests added to the filter,
 /// until it has not read for as long. So a single request, or a reader of rare events, adds nothing to the feed.
 /// Threads: any.
 class feed_tail {
  public:
-  static constexpr std::uint64_t lease_ms = 5'000;
+  /// With more shards, each has fewer events. The lease of a reader with interests then grows in proportion, or it would
+  /// end between two of them, and each event would cost a call and two subscriptions.
+  static constexpr std::uint64_t lease_ms = 5'000, shards_per_lease = 8;
   /// The events of a deleted entity stay in memory for at most this long.
   static constexpr std::uint64_t part_age_ms_max = 60'000;
 
   /// `first_filter_number` must differ between the processes of a node.
-  feed_tail(storage::shard_id shard, std::size_t size_bytes_max, std::uint64_t first_filter_number);
+  feed_tail(storage::shard_id shard, std::size_t size_bytes_max, std::uint64_t first_filter_number,
+            std::size_t shard_count = 1);
 
   /// Parts come in order, and may overlap. If the events cannot be read, the part counts as one that skips.
   void add(frames::feed_part part);
@@ -74,6 +77,7 @@ class feed_tail {
 
   const storage::shard_id shard_;
   const std::size_t size_bytes_max_;
+  const std::uint64_t long_lease_ms_;
   mutable std::mutex mutex_;
   std::deque<stored_part> parts_;
   std::size_t size_bytes_ = 0;

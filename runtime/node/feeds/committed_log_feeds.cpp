@@ -23,8 +23,8 @@ constexpr std::uint64_t between_stores_ms = 1'000;
 }  // namespace
 
 struct committed_log::fed_shard {
-  fed_shard(storage::shard_id shard, std::size_t size_bytes_max, std::uint64_t seed)
-      : tail(shard, size_bytes_max, seed) {}
+  fed_shard(storage::shard_id shard, std::size_t shard_count, std::uint64_t seed)
+      : tail(shard, tails_size_bytes_max / shard_count, seed, shard_count) {}
 
   feed_tail tail;
   std::shared_ptr<remote_reads> remote;
@@ -39,7 +39,7 @@ void committed_log::connect(shard_calls& calls, std::uint64_t seed, const shard_
   serve_log_reads(calls, *this);
   for (storage::shard_id shard{0}; shard.value < shards_.size(); shard = shard.next()) {
     auto& state = *shards_[shard.value];
-    state.fed = std::make_shared<fed_shard>(shard, tails_size_bytes_max / shards_.size(), seed);
+    state.fed = std::make_shared<fed_shard>(shard, shards_.size(), seed);
     // Only the shard's actor announces its growth.
     state.fed->remote = std::make_shared<remote_reads>(shard, calls, [this, shard, run_on_shard](const auto& kinds) {
       run_on_shard(shard, [this, shard, kinds] { followers_->notify(shard, kinds); });

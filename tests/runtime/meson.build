@@ -26,7 +26,7 @@ unit_tests += {'runtime': {'program': 'runtime', 'suite': 'runtime', 'timeout': 
 
 unit_tests += {'read models': {'program': 'runtime', 'suite': 'runtime', 'timeout': 120,
   'sources': files('order/causal_order_test.cpp', 'order/commit_order_test.cpp', 'order/stamp_tracker_test.cpp',
-    'order/stamp_bound_test.cpp',
+    'order/background_interval_test.cpp', 'order/stamp_bound_test.cpp',
     'progress/read_barrier_test.cpp', 'progress/dormant_cursors_test.cpp', 'read_models/consistent_query_test.cpp',
     'shard_rows/gathered_view_test.cpp',
     'read_models/read_models_test.cpp', 'read_models/row_buffer_test.cpp', 'stored_data/erasure_pass_test.cpp',

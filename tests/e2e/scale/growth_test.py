@@ -17,8 +17,8 @@ from typing import Any
 from backup_cut_rounds import ledger
 from bv_node import IS_SHORT, Answer, Node, Unreachable, binary, eventually, pause, temporary_folder
 from cluster import Cluster
-from fault_rounds import Deliveries, cart_events
-from faults_test import KafkaBroker
+from fault_rounds import cart_events
+from kafka_cluster import KafkaCluster
 from receiver import AT_HOME, Endpoint, Receiver
 from shop import UNDECIDED, audit
 
@@ -48,7 +48,7 @@ class AnyNode:
         self.cluster, self.turns = cluster, count()
 
     def next(self) -> Node:
-        nodes = list(self.cluster.nodes.values())
+        nodes: list[Node] = list(self.cluster.nodes.values())
         return nodes[next(self.turns) % len(nodes)]
 
     def request(self, method: str, path: str, body: object = None, user: str | None = None, key: str | None = None) -> Answer:
@@ -108,10 +108,11 @@ class Listener:
 class GrowthTest(unittest.TestCase):
     def setUp(self) -> None:
         self.folder = Path(self.enterContext(temporary_folder()))
-        self.broker = self.enterContext(closing(KafkaBroker(self.folder)))
+        self.kafka = self.enterContext(closing(KafkaCluster()))
+        self.topic = self.kafka.create_topic("events", 16)
         self.receiver = self.enterContext(closing(Receiver()))
         self.config = self.folder / "node.toml"
-        self.config.write_text(self.broker.outgoing_config())
+        self.config.write_text(self.kafka.table() + f'[kafka.out.events]\nevents = ["cart"]\ntopic = "{self.topic}"\n')
         self.cluster = Cluster(self.folder, SHARDS, copies="replicas", settings={"BV_NODE_SAMPLE_DATA": "false", **AT_HOME})
         self.nodes: dict[str, Node] = self.cluster.nodes
         for node in self.nodes.values():
@@ -241,6 +242,11 @@ class GrowthTest(unittest.TestCase):
         for node in self.nodes.values():
             self.assertEqual(ledger(node)["currencies"][0]["transfers"], len(WALLETS) + len(self.transfers))
 
+    def published(self) -> list[dict[str, Any]]:
+        """The first delivery of each event: a connector repeats some when it changes nodes."""
+        events = [json.loads(record["payload"]) for record in self.kafka.read(self.topic)]
+        return list({event["eventId"]: event for event in events}.values())
+
     def check_readers(self, listeners: list[Listener]) -> None:
         logged = list(cart_events(self.client.next()))
         added = [event for event in logged if event["eventType"] == "ecommerce.cart.item_added.v1"]
@@ -248,8 +254,8 @@ class GrowthTest(unittest.TestCase):
         for listener in listeners:
             eventually("a stream has caught up", lambda: len(listener.events) >= len(logged), PATIENCE_S)
             self.assertEqual(ids_by_entity(listener.events), ids_by_entity(logged))
-        self.deliveries.assert_equal_to(iter(logged))
-        self.assertEqual(len(self.deliveries.ids), len(logged))
+        eventually("the connector has caught up", lambda: len(self.published()) >= len(logged), PATIENCE_S, 0.5)
+        self.assertEqual(ids_by_entity(self.published()), ids_by_entity(logged))
         versions = {entity: list(range(1, len(ids) + 1)) for entity, ids in ids_by_entity(logged).items()}
         eventually("the webhook has caught up", lambda: sum(map(len, self.receiver.versions().values())) >= len(logged), PATIENCE_S)
         self.assertEqual(self.receiver.versions(), versions)
@@ -257,7 +263,6 @@ class GrowthTest(unittest.TestCase):
     def test_three_nodes_become_seven_and_then_three(self) -> None:
         self.stock()
         Endpoint(self.nodes["a"], self.receiver.url, ["cart"])
-        self.deliveries = Deliveries(self.broker)
         listeners = [Listener(lambda: self.nodes["a"], float("inf")), Listener(self.client.next, 10)]
         streams = [self.repeat(lambda _, one=listener: one.listen_once(), self.streams_end) for listener in listeners]  # type: ignore[misc]
         self.loads = [self.repeat(step, self.load_ends) for step in (self.buy, self.pay)]
@@ -281,8 +286,7 @@ class GrowthTest(unittest.TestCase):
         for stream in streams:
             stream.result()
         self.cluster.close()
-        print(f"{len(self.orders)} orders, {len(self.transfers)} transfers, {len(self.deliveries.ids)} cart events; "
-              f"Kafka got {self.deliveries.repeated} twice", flush=True)
+        print(f"{len(self.orders)} orders, {len(self.transfers)} transfers", flush=True)
 
 
 if __name__ == "__main__":

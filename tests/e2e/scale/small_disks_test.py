@@ -37,7 +37,7 @@ class SmallDisksTest(unittest.TestCase):
             data.mkdir(parents=True)
             if subprocess.run(["mount", "-t", "tmpfs", "-o", f"size={size_mib}m,mode=700", "bv-e2e", data], capture_output=True).returncode:
                 self.skipTest("mounting a small file system is not permitted here")
-            self.addCleanup(subprocess.run, ["umount", "-l", data], capture_output=True)
+            self.addCleanup(subprocess.call, ["umount", "-l", data])
 
     def start(self) -> list[Node]:
         settings = {**hosting(), "BV_LUA_FILES": Path(__file__).with_name("blobs.lua")}
@@ -46,7 +46,8 @@ class SmallDisksTest(unittest.TestCase):
 
     def write(self, nodes: list[Node], size_mib: int) -> int:
         def write_piece(number: int) -> None:
-            response = decided(nodes[number % len(nodes)], "POST", f"/api/actors/blob/{number}/append", {"text": piece(number)}, "writer", str(number))
+            node = nodes[number % len(nodes)]
+            response = decided(node, "POST", f"/api/actors/blob/{number}/append", {"text": piece(number)}, "writer", str(number))
             self.assertTrue(response.ok, response.body)
 
         pieces = size_mib * MIB // PIECE_BYTES

@@ -35,7 +35,8 @@ struct feed_pair {
                       .holdings = holdings,
                       .is_usable = [] { return true; },
                       .send = [this](node_id, frames::frame& frame) { return send(frame); },
-                      .schedule = [this](duration delay, auto action) { time.after(delay, std::move(action)); }}};
+                      .schedule = [this](duration delay, auto action) { time.after(delay, std::move(action)); },
+                      .interval = [] { return duration{50ms}; }}};
   feed_subscriber subscriber{{.send = [this](node_id, auto request) { source.on_subscribe(node_id{2}, {}, request); },
                               .replicas = [] { return std::vector{node_id{1}}; },
                               .is_reachable = [](node_id) { return true; },
@@ -131,6 +132,24 @@ TEST_CASE("feed: the events of a reader that has stopped leave the filter") {
   feed.commit("cart");
   feed.run(200ms);
   CHECK(feed.event_bytes == 0);
+}
+
+TEST_CASE("feed: with many shards, a read model stays in the filter for longer than a reader of everything") {
+  feed_tail tail{{}, 1 << 20, 0, 64};
+  frames::feed_part part;
+  part.through = 1;
+  part.kinds = event_kinds::all().to_bytes();
+  tail.add(part);
+  for (int miss = 0; miss < 2; ++miss) {
+    REQUIRE_FALSE(tail.read({}, event_offset{1}, 1000, carts, false));
+    REQUIRE_FALSE(tail.read({}, event_offset{1}, 1000, {}, false));
+  }
+  CHECK(tail.filter()->includes(orders));
+  tail.expire(44'000);
+  CHECK_FALSE(tail.filter()->includes(orders));
+  CHECK(tail.filter()->includes(carts));
+  tail.expire(46'000);
+  CHECK_FALSE(tail.filter()->includes(carts));
 }
 
 TEST_CASE("feed: a busy shard costs one frame per interval, unless the events are prompt") {

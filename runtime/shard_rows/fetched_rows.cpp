@@ -81,7 +81,7 @@ result<void> fetched_rows::perform(row_request request, bool is_batch) {
 void fetched_rows::fetch(std::function<void(result<void>)> done) {
   auto request = open_request_;
   request.offsets = offsets_;
-  gather_rows(calls_, std::move(request),
+  gather_rows(calls_, members_, std::move(request),
               [self = shared_from_this(), done = std::move(done)](result<std::vector<row_response>> found) {
                 done(self->store(std::move(found)));
               });
@@ -89,13 +89,18 @@ void fetched_rows::fetch(std::function<void(result<void>)> done) {
 
 result<void> fetched_rows::store(result<std::vector<row_response>> found) {
   if (!found) return failure(found.error());
-  if (!is_batch_open_) {
-    reads_.push_back({open_request_, std::make_shared<const std::vector<row_response>>(*std::move(found))});
-    return {};
-  }
   if (cached_bytes_ > cached_bytes_max) {
     cached_.clear();
     cached_bytes_ = 0;
+  }
+  for (auto& response : *found)
+    for (auto& row : is_batch_open_ ? response.rows : response.linked) {
+      cached_bytes_ += row.value.size();
+      cached_.insert_or_assign({open_request_.model, std::move(row.key)}, std::move(row.value));
+    }
+  if (!is_batch_open_) {
+    reads_.push_back({open_request_, std::make_shared<const std::vector<row_response>>(*std::move(found))});
+    return {};
   }
   const bool is_cut_short = std::ranges::any_of(*found, &row_response::has_more);
   for (const auto& wanted : open_request_.keys) {
@@ -103,11 +108,6 @@ result<void> fetched_rows::store(result<std::vector<row_response>> found) {
     cached_bytes_ += wanted.key.size();
     if (is_cut_short) break;
   }
-  for (auto& response : *found)
-    for (auto& row : response.rows) {
-      cached_bytes_ += row.value.size();
-      cached_.insert_or_assign({open_request_.model, std::move(row.key)}, std::move(row.value));
-    }
   return {};
 }
 

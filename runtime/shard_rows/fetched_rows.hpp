@@ -14,15 +14,15 @@
 namespace bv::runtime {
 
 /// The remote reads of one query, decision or event. A repeated run gets the responses in the order in which they were
-/// fetched, so a later read never returns older rows than an earlier one. Only expected rows are fetched ahead, in
-/// batches.
+/// fetched, so a later read never returns older rows than an earlier one. Only expected and linked rows are
+/// fetched ahead.
 class fetched_rows final : public remote_rows, public std::enable_shared_from_this<fetched_rows> {
  public:
   using responses = std::shared_ptr<const std::vector<row_response>>;
 
   /// `offsets`: as in row_request.
-  fetched_rows(shard_calls& calls, std::vector<storage::event_offset> offsets)
-      : calls_(calls), offsets_(std::move(offsets)) {}
+  fetched_rows(shard_calls& calls, const membership* members, std::vector<storage::event_offset> offsets)
+      : calls_(calls), members_(members), offsets_(std::move(offsets)) {}
 
   /// Errors: `rows_pending` on a thread that may not wait; those of shard_calls::call().
   result<responses> read(row_request request);
@@ -48,6 +48,7 @@ class fetched_rows final : public remote_rows, public std::enable_shared_from_th
   result<void> store(result<std::vector<row_response>> found);
 
   shard_calls& calls_;
+  const membership* const members_;  ///< may be null
   const std::vector<storage::event_offset> offsets_;
   std::vector<completed_read> reads_;
   std::size_t reads_used_ = 0;  ///< by this run
@@ -55,7 +56,7 @@ class fetched_rows final : public remote_rows, public std::enable_shared_from_th
   bool is_batch_open_ = false;
   std::size_t fetches_ = 0;
   std::map<std::pair<std::string, char>, std::deque<row_request::wanted_key>> expected_;
-  std::map<std::pair<std::string, bytes>, std::optional<bytes>> cached_;  ///< from batches, by read model and key
+  std::map<std::pair<std::string, bytes>, std::optional<bytes>> cached_;  ///< fetched ahead; by model and key
   std::size_t cached_bytes_ = 0;
 };
 

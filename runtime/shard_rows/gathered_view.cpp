@@ -11,6 +11,8 @@ namespace {
 constexpr std::uint64_t row_response_bytes_max = std::uint64_t{4} << 20;
 /// A scan that does not say how many rows it expects starts with these, and then asks for more each time.
 constexpr std::uint64_t first_chunk_rows = 128, first_chunk_bytes = std::uint64_t{64} << 10;
+/// Up to this many rows, the linked ones come with them: that is cheaper than a second call, though some are not used.
+constexpr std::uint64_t linked_rows_max = 128;
 constexpr std::uint64_t chunk_growth = 4, chunk_rows_max = 65'536;
 
 error rows_are_moving(const std::string& model) {
@@ -38,7 +40,7 @@ auto gathered_view::read_remote(const Read& read) const -> decltype(read(std::de
   auto* const scope = remote_row_scope::current();
   if (scope != nullptr && scope->failed) return failure(*scope->failed);
   if (scope != nullptr) return read(results_of(*scope));
-  return read(*std::make_shared<fetched_rows>(*env_.calls, std::vector<storage::event_offset>()));
+  return read(*std::make_shared<fetched_rows>(*env_.calls, env_.members, std::vector<storage::event_offset>()));
 }
 
 /// Merges the responses of several nodes in key order, and fetches the next rows of a node only when they are due.
@@ -111,6 +113,7 @@ class gathered_view::remote_scan {
       request.until = last;
     else
       request.from = last + '\0';
+    request.wants_linked = false;
     request.shards = ended.response->shards;
     if (is_complete_) request.shards.resize(1);
     request.count = std::min(request.count * chunk_growth, chunk_rows_max);
@@ -154,7 +157,8 @@ row_request gathered_view::request() const {
 fetched_rows& gathered_view::results_of(remote_row_scope& scope) const {
   if (!scope.results)
     scope.results = std::make_shared<fetched_rows>(
-        *env_.calls, scope.is_consistent ? ends_of(env_.log).offsets : std::vector<storage::event_offset>());
+        *env_.calls, env_.members,
+        scope.is_consistent ? ends_of(env_.log).offsets : std::vector<storage::event_offset>());
   return dynamic_cast<fetched_rows&>(*scope.results);
 }
 
@@ -231,6 +235,7 @@ result<void> gathered_view::scan_anywhere(bytes_view from, bytes_view until, boo
   wanted.until = until;
   wanted.reverse = reverse;
   wanted.count = count_expected == 0 ? first_chunk_rows : std::min<std::uint64_t>(count_expected, chunk_rows_max);
+  wanted.wants_linked = env_.layout.linked_key && count_expected > 0 && count_expected <= linked_rows_max;
   if (count_expected == 0) wanted.size_bytes_max = first_chunk_bytes;
   remote_scan others(*this, visit);
   BV_TRY(others.start(wanted));

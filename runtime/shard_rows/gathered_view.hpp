@@ -21,6 +21,7 @@ class gathered_view final : public row_source {
     const projection_view& served;  ///< what serves this object
     const event_log& log;
     shard_calls* calls = nullptr;  ///< null if the node is alone
+    const membership* members = nullptr;
   };
 
   /// If a ready shard of `previous` is no longer ready, its rows will be removed, so reads of `previous` fail from now on.

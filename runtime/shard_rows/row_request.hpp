@@ -12,6 +12,8 @@
 
 namespace bv::runtime {
 
+class membership;
+
 using shard_list = std::vector<std::uint16_t>;
 
 /// Asks for some keys or, without keys, for the first rows of a range.
@@ -28,6 +30,7 @@ struct row_request {
   std::vector<wanted_key> keys = {};
   bytes from = {}, until = {};
   bool reverse = false;
+  bool wants_linked = false;  ///< the rows of per_shard_rows::linked_key too
   /// Rows that the reader expects to use of all shards together. A replica returns a little more than its share.
   std::uint64_t count = 0;
   std::uint64_t size_bytes_max = 0;  ///< of a response, which has at least one row
@@ -44,6 +47,7 @@ struct row_response {
   bool is_complete = false;
   bool has_more = false;  ///< a limit was reached. Of keys, only the first is then known to have been looked up
   std::vector<storage::table_row> rows = {};
+  std::vector<storage::table_row> linked = {};  ///< some or all of those that exist
 };
 
 std::string row_service_name(std::string_view model);
@@ -55,7 +59,8 @@ result<row_request> decode_row_request(bytes_view message);
 result<row_response> decode_row_response(bytes_view message);
 
 /// Asks one node for each group of shards, in parallel. The responses together cover all of the request's shards. Calls
-/// `done` once, on any thread.
-void gather_rows(shard_calls& calls, row_request request, std::function<void(result<std::vector<row_response>>)> done);
+/// `done` once, on any thread. With `members`, the groups are chosen so that few nodes are asked.
+void gather_rows(shard_calls& calls, const membership* members, row_request request,
+                 std::function<void(result<std::vector<row_response>>)> done);
 
 }  // namespace bv::runtime

@@ -38,7 +38,7 @@ class row_reading {
     BV_TRY(choose_shards(called));
     std::shared_ptr<remote_rows> none;
     const remote_row_scope scope(none, false);
-    auto read = request_.keys.empty() ? read_range() : read_keys();
+    auto read = request_.keys.empty() ? read_range().and_then([this] { return read_linked(); }) : read_keys();
     if (served_.source() != source_ || (!read && read.error().code == "table_dropped")) return not_ready();
     BV_TRY(std::move(read));
     return encode_row_response(response_);
@@ -98,6 +98,19 @@ class row_reading {
       BV_ASSIGN(auto row, find(key));
       response_.has_more = row && !add(key, *std::move(row));
       if (response_.has_more) break;
+    }
+    return {};
+  }
+
+  result<void> read_linked() {
+    if (!request_.wants_linked || !layout_.linked_key) return {};
+    for (const auto& entry : response_.rows) {
+      auto key = layout_.linked_key(entry.key, entry.value);
+      if (key.empty() || size_bytes_ >= request_.size_bytes_max) continue;
+      BV_ASSIGN(auto row, find(key));
+      if (!row) continue;
+      size_bytes_ += key.size() + row->size();
+      response_.linked.push_back({std::move(key), *std::move(row)});
     }
     return {};
   }

@@ -33,13 +33,14 @@ TEST_CASE("per-shard rows: any range has the rows of one table, in both directio
     }
 }
 
-TEST_CASE("per-shard rows: a list with its rows costs two calls to each node, and a key that names its entity one") {
+TEST_CASE("per-shard rows: a list with its rows costs one call to each node, a long one two, and a routed key one") {
   rows_world world;
   world.write_many(150);
   world.start();
   const auto& view = *world.nodes[3].served;
+  std::size_t count = 50;
   const auto list = [&]() -> result<std::size_t> {
-    BV_ASSIGN(const auto entries, common::read_index(view, {"i/"}, std::nullopt, 50));
+    BV_ASSIGN(const auto entries, common::read_index(view, {"i/"}, std::nullopt, count));
     for (const auto& entry : entries) {
       BV_ASSIGN(const auto row, view.get("r/" + entry.value));
       CHECK(row == world.expected.at("r/" + entry.value));
@@ -47,6 +48,9 @@ TEST_CASE("per-shard rows: a list with its rows costs two calls to each node, an
     return entries.size();
   };
   CHECK(world.run(list).value() == 50);
+  CHECK(std::exchange(world.calls, 0) == 2);
+  count = 140;
+  CHECK(world.run(list).value() == 140);
   CHECK(world.calls == 4);
   for (int i = 0; i < 20; ++i) {
     const auto id = "n" + std::to_string(i);

@@ -47,7 +47,8 @@ class SmallDisksTest(unittest.TestCase):
     def write(self, nodes: list[Node], size_mib: int) -> int:
         def write_piece(number: int) -> None:
             node = nodes[number % len(nodes)]
-            response = decided(node, "POST", f"/api/actors/blob/{number}/append", {"text": piece(number)}, "writer", str(number))
+            response = decided(node, "POST", f"/api/actors/blob/{number}/append", {"text": piece(number)},
+                               "writer", str(number))
             self.assertTrue(response.ok, response.body)
 
         pieces = size_mib * MIB // PIECE_BYTES

@@ -16,7 +16,7 @@ using namespace std::chrono_literals;
 
 /// Node 1 calls. Nodes 2 and 3 hold the shard, and respond with their number.
 struct three_nodes {
-  sim::event_heap time;
+  sim::event_heap time{timestamp{}};
   std::deque<shard_holdings> holdings;
   std::deque<call_exchange> nodes;
   std::vector<node_id> reachable{node_id{2}, node_id{3}};

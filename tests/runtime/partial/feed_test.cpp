@@ -24,7 +24,7 @@ const std::vector<event_interest> carts{{"cart"}}, orders{{"order"}};
 struct feed_pair {
   listed_log log;
   shard_holdings holdings{1};
-  sim::event_heap time;
+  sim::event_heap time{timestamp{}};
   bool drops_frames = false, has_backlog = false;
   std::size_t frames_sent = 0, event_bytes = 0;
   event_offset end;

@@ -43,7 +43,8 @@ class listed_log final : public event_log {
 inline void run_for(sim::event_heap& time, duration lasts) {
   bool is_over = false;
   time.after(lasts, [&] { is_over = true; });
-  while (!is_over) time.run_one();
+  while (!is_over)
+    if (!time.run_one()) time.pass_to(time.next().value());
 }
 
 }  // namespace bv::runtime::test

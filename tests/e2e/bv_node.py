@@ -203,6 +203,14 @@ class Node:
         with self.connect(timeout_s) as connection:
             return connection.request(method, path, body, user, key, headers)
 
+    def wait_for_read_models(self):
+        """Until all have applied this node's log. A query waits only for those that it uses, and a decision for none."""
+        def are_current():
+            done = subprocess.run([binary(), "admin", "read-models", "--json"], capture_output=True, text=True, timeout=60, check=True,
+                                  env={**os.environ, "BV_NODE_DATA_DIR": str(self.folder / "data")})
+            return all(int(model["lag"]) == 0 for model in json.loads(done.stdout)["items"])
+        eventually("the read models are current", are_current)
+
     def wait_for_field(self, path, name, *values, timeout_s=WAIT_TIMEOUT_S, **request_options):
         """Returns the JSON at `path` once its field `name` has one of `values`. Without values, any true value ends the wait."""
         def matching():

@@ -65,7 +65,7 @@ class privacy_test(unittest.TestCase):
         return browser.choose_password(link_in(mail))
 
     def fill_cart(self, browser: Browser, quantity: int = 1) -> None:
-        self.as_staff("GET", "/api/orders?limit=1")  # a query waits for the read models that the checkout uses
+        self.node.wait_for_read_models()
         eventually("the cart is unlocked", lambda: not accepted(browser.request("GET", "/api/cart"))["checkingOut"])
         accepted(browser.request("POST", "/api/cart/items", {"sku": "MUG-1", "quantity": quantity}))
 

@@ -24,7 +24,9 @@ result<void> log_merge::fill(std::uint16_t shard) {
   const auto end = until_.seen.offsets[shard];
   while (!one.ready && !one.dry && !enough_) {
     if (!one.page || one.index == one.page->size()) {
-      if (one.page) offset = std::max(offset, one.page->through());
+      // The head's pages can be filtered, but a listener that joins later needs the events after the horizon in order.
+      const bool wants_all = filter_.interests().empty();
+      if (one.page) offset = std::max(offset, wants_all ? std::min(one.page->through(), end) : one.page->through());
       if ((one.dry = offset >= end)) break;
       BV_ASSIGN(one.page, read_(storage::shard_id{shard}, offset));
       one.index = 0;

@@ -59,8 +59,9 @@ class Shop:
         for method, path, body in (("POST", "/api/bv/models/fraud/versions", {"definition": model}),
                                    ("POST", "/api/bv/models/fraud/promote", {"number": 1}),
                                    ("PUT", "/api/bv/fraud/policies/checkout", {"model": "fraud"}),
-                                   ("GET", examples, None)):  # waits for the read models
+                                   ("GET", examples, None)):
             assert self.node.request(method, path, body, "keeper").ok, path
+        self.node.wait_for_read_models()
 
     def checkout_requests(self, count: int) -> list[bytes]:
         self.ordered += count

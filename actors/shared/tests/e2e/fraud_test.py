@@ -59,7 +59,7 @@ class fraud_test(unittest.TestCase):
 
     def enable(self):
         self.send("boss", "PUT", POLICY, {"model": "fraud", "declineAbove": 0.98})
-        self.send("mia", "GET", EXAMPLES)  # waits for the read models
+        self.node.wait_for_read_models()
 
     def buy(self, order, mugs, status):
         self.send("ann", "POST", "/api/cart/items", {"sku": "MUG-1", "quantity": mugs})
@@ -162,7 +162,7 @@ class fraud_test(unittest.TestCase):
         self.send("boss", "POST", "/api/bv/models/amounts/versions", {"definition": by_amount})
         self.send("boss", "POST", "/api/bv/models/amounts/promote", {"number": 1})
         self.send("boss", "PUT", POLICY, {"model": "amounts"})
-        self.send("mia", "GET", EXAMPLES)  # waits for the read models
+        self.node.wait_for_read_models()
         buy_lamp("a")
         self.assertEqual(without_rate(), ["HUF"])
 
@@ -178,7 +178,7 @@ class fraud_test(unittest.TestCase):
     def test_a_model_is_trained_on_recorded_features_and_labels_and_then_decides(self):
         def model(*arguments):
             told = self.node.told("model", *arguments)
-            self.send("mia", "GET", EXAMPLES)  # waits for the read models
+            self.node.wait_for_read_models()
             return told
 
         self.send("boss", "PUT", POLICY, {"model": "checkout"})

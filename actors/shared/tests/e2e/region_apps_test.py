@@ -143,9 +143,10 @@ class region_apps_test(unittest.TestCase):
 
     def promote_and_rejoin(self, east, west):
         must(east, "mia", "PUT", "/api/shops/main", {"seller": {"name": "Tea", "address": "Leipzig", "country": "DE"}})
-        # A checkout reads the seller from a read model, and gets no invoice without one. A query waits for the read models.
+        # A checkout reads the seller from a read model, and gets no invoice without one. A query waits for the log.
         for node in self.regions.east.nodes:
             must(node, "mia", "GET", "/api/invoices")
+            node.wait_for_read_models()
         self.assertEqual(buy(west, "kept"), "I-000001")
         self.network.separate()
         self.assertEqual(buy(east, "lost"), "I-000002")

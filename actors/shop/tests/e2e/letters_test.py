@@ -55,7 +55,7 @@ class letters_test(unittest.TestCase):
         return answer.json if "json" in answer.headers["content-type"] else answer.body.decode()
 
     def buy(self, who: str, language: str = "en", address: dict[str, str] = NEW_YORK, **more: object) -> str:
-        self.ask("clerk", "GET", "/api/outbox?limit=1")  # a query waits for the read models, by which a checkout goes
+        self.node.wait_for_read_models()
         for sku, quantity in (("MUG-1", 2), ("CANDLE-1", 1)):
             self.ask(who, "POST", "/api/cart/items", {"sku": sku, "quantity": quantity})
         return str(self.ask(who, "POST", "/api/orders", dict(more, email=f"{who}@example.com", language=language, shipTo=address))["id"])

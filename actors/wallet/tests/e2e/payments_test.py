@@ -215,6 +215,7 @@ class payments_test(unittest.TestCase):
         self.refused("barcode_forged", {"code": barcode["code"].replace("500USD", "001USD")})
         self.refused("barcode_forged", {"code": barcode["code"][:-1] + ("0" if barcode["code"][-1] != "0" else "1")})
         self.wait_until_paid(self.post("/api/barcode-payments", "alice", {"code": barcode["code"]}))
+        self.node.wait_for_read_models()
         self.refused("barcode_used", {"code": barcode["code"]}, "bob")
         short = self.make_barcode(seconds=1)
         eventually("a second has passed", lambda: self.node.request("POST", "/api/barcode-payments", {"code": short["code"]}, "alice").json["code"] == "barcode_expired")

@@ -25,7 +25,7 @@ bool is_temporary(const result<shared_bytes>& response) {
 }
 
 /// The response has the events, and then the page's end in eight bytes.
-result<bytes> read_page(event_log& log, storage::shard_id shard, storage::decoder in) {
+result<bytes> serve_page(event_log& log, storage::shard_id shard, storage::decoder in) {
   const bool passes_dropped = in.varint() != 0;
   const auto wanted = take_interests(in);
   const auto size_bytes_max = std::min<std::size_t>(in.varint(), remote_page_bytes_max);
@@ -48,7 +48,7 @@ result<bytes> read_page(event_log& log, storage::shard_id shard, storage::decode
   return response;
 }
 
-result<bytes> read_history(event_log& log, storage::decoder in) {
+result<bytes> serve_history(event_log& log, storage::decoder in) {
   BV_ASSIGN(const auto entity, entity_key::parse(in.prefixed()));
   const auto count_max = in.varint(), after_version = in.varint();
   if (!in.ok) return failure(malformed_message());
@@ -68,10 +68,10 @@ result<bytes> read_history(event_log& log, storage::decoder in) {
 
 void serve_log_reads(shard_calls& calls, event_log& log) {
   calls.serve(std::string(page_service), [&log](storage::shard_id shard, const bytes& request, const auto& done) {
-    done(read_page(log, shard, storage::decoder(request)));
+    done(serve_page(log, shard, storage::decoder(request)));
   });
   calls.serve(std::string(history_service), [&log](storage::shard_id, const bytes& request, const auto& done) {
-    done(read_history(log, storage::decoder(request)));
+    done(serve_history(log, storage::decoder(request)));
   });
   calls.serve(std::string(epoch_service), [&log](storage::shard_id shard, const bytes& request, const auto& done) {
     done(log.end_of_epoch(shard, storage::decoder(request).varint()).map([](storage::event_offset end) {

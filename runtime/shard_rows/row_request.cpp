@@ -88,8 +88,8 @@ class row_gathering : public std::enable_shared_from_this<row_gathering> {
         ask(left, nullptr);
     }
     std::unique_lock lock(mutex_);
-    if (response) responses_.push_back(*std::move(response));
     const bool has_failed = !response.has_value();
+    if (!has_failed) responses_.push_back(std::move(*response));
     if ((--open_calls_ > 0 && !has_failed) || !done_) return;
     const auto done = std::exchange(done_, nullptr);
     auto responses = std::exchange(responses_, {});

@@ -26,7 +26,8 @@ class row_reading {
 
   /// Whether the table lacks events of the request that this node has.
   [[nodiscard]] bool must_wait() const {
-    for (std::uint16_t shard = 0; shard < request_.offsets.size(); ++shard) {
+    for (std::size_t i = 0; i < request_.offsets.size(); ++i) {
+      const auto shard = static_cast<std::uint16_t>(i);
       const bool is_needed = needs_all_shards() || (is_ready(shard) && std::ranges::count(request_.shards, shard) > 0);
       if (is_needed && !has_reached(shard) && log_.end(storage::shard_id{shard}) >= request_.offsets[shard])
         return true;

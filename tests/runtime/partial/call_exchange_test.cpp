@@ -9,7 +9,7 @@
 #include "runtime/partial/remote_reads.hpp"
 #include "tests/runtime/partial/listed_log.hpp"
 
-namespace bv::runtime::test {
+namespace bv::runtime::partial_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -129,4 +129,4 @@ TEST_CASE("remote reads: an actor's read is pending until the page is there, als
   CHECK(page->through.value == 3);
 }
 
-}  // namespace bv::runtime::test
+}  // namespace bv::runtime::partial_test

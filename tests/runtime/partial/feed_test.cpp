@@ -12,7 +12,7 @@
 #include "runtime/partial/feed_tail.hpp"
 #include "tests/runtime/partial/listed_log.hpp"
 
-namespace bv::runtime::test {
+namespace bv::runtime::partial_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -253,4 +253,4 @@ TEST_CASE("feed: truncated events are an error") {
   for (std::size_t size = 1; size < data.size(); ++size) CHECK_FALSE(take_events(data.substr(0, size), {}));
 }
 
-}  // namespace bv::runtime::test
+}  // namespace bv::runtime::partial_test

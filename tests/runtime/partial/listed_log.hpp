@@ -6,7 +6,7 @@
 #include "runtime/log/event_log.hpp"
 #include "sim/world/event_heap.hpp"
 
-namespace bv::runtime::test {
+namespace bv::runtime::partial_test {
 
 /// One shard, in which each event has its own entity.
 class listed_log final : public event_log {
@@ -47,4 +47,4 @@ inline void run_for(sim::event_heap& time, duration lasts) {
     if (!time.run_one()) time.pass_to(time.next().value());
 }
 
-}  // namespace bv::runtime::test
+}  // namespace bv::runtime::partial_test

@@ -15,8 +15,8 @@ namespace bv::runtime {
 
 /// Who belongs to a shard's group when a cluster is founded: `replicas` of the nodes have a vote,
 /// in a circle that begins with another node for each shard; the others follow the log until
-/// a partial cluster removes them. If the cluster has a history, whoever brings it votes
-/// on every shard, in the place of the circle's last: nobody else has anything to lead with.
+/// a partial cluster removes them. A founder with an existing log of the shard replaces the last voter,
+/// because no other node could lead.
 replication::configuration bootstrap_members(storage::shard_id shard, const charter& cluster);
 
 /// The ids of those with a vote; the first of the circle comes first, and leads if all is well.

@@ -1,6 +1,6 @@
 // How the membership reaches the nodes that do not hold its shard. They need it to find that shard, so no feed can
 // carry it. A node that reads a new version from its log sends it to all others. In case that is lost, each node
-// compares versions with another one every second. Every version is a committed state, whoever passes it on.
+// compares versions with another one every second. Each version is a committed state, so any node may send it.
 #include <utility>
 
 #include "runtime/node/membership_keeper.hpp"

@@ -15,7 +15,7 @@ namespace {
 run::state& state_of(runtime::entity_state& state) { return static_cast<saga_entity&>(state).value; }
 const run::state& state_of(const runtime::entity_state& state) { return static_cast<const saga_entity&>(state).value; }
 
-/// Whether the run has ended and its state is no longer needed. A repeatable run never ends: if it started anew under its
+/// Whether the run has ended and its state is no longer needed. A repeatable run never ends: if it restarted under its
 /// ID, its calls would repeat command IDs.
 bool is_finished(const run::state& run, timestamp now) {
   if (run.status == run::status::parked && mutated("parked-run-expires")) return true;

@@ -10,7 +10,7 @@
 namespace bv::runtime {
 namespace {
 
-/// In shard 0, in nanoseconds. A restore erases it.
+/// In nanoseconds. A restore erases it.
 constexpr std::string_view stamp_floor_cursor = "replication/stamp_floor";
 
 struct stamped_prefix {
@@ -37,8 +37,8 @@ result<stamped_prefix> prefix_until(storage::journal& journal, storage::shard_id
 
 }  // namespace
 
-void note_stamp_floor(storage::journal& journal, timestamp time) {
-  journal.write_cursor(stamp_floor_cursor, {}, storage::event_offset{static_cast<std::uint64_t>(time.ns)});
+void note_stamp_floor(storage::journal& journal, timestamp time, storage::shard_id shard) {
+  journal.write_cursor(stamp_floor_cursor, shard, storage::event_offset{static_cast<std::uint64_t>(time.ns)});
 }
 
 timestamp newest_stamp(storage::journal& journal, storage::shard_id shard) {
@@ -81,12 +81,12 @@ timestamp aging_since(storage::journal& journal, storage::shard_id shard, const 
 }
 
 void load_stamps(stamp_tracker& stamps, storage::store& store) {
-  if (const auto floor = store.log->read_cursor(stamp_floor_cursor, {}))
-    stamps.clock().observe({static_cast<std::int64_t>(floor->value)});
   stamps.clock().observe(read_stamp_bound(*store.log));
   const auto shard_count = stamps.committed().last.size();
   for (std::size_t i = 0; i < shard_count; ++i) {
     const storage::shard_id shard{static_cast<std::uint16_t>(i)};
+    if (const auto floor = store.log->read_cursor(stamp_floor_cursor, shard))
+      stamps.clock().observe({static_cast<std::int64_t>(floor->value)});
     const auto observe = [&](storage::log_index index) {
       const auto stamp = prefix_until(*store.log, shard, index, end_of_time).value_or(stamped_prefix{}).stamp;
       stamps.clock().observe(stamp);

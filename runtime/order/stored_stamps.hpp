@@ -13,8 +13,8 @@ namespace bv::runtime {
 /// A batch that cannot be read is left to the shard, which reports or repairs it.
 void load_stamps(stamp_tracker& stamps, storage::store& store);
 
-/// Makes every later start stamp past `time`, although no batch may have that stamp.
-void note_stamp_floor(storage::journal& journal, timestamp time);
+/// Makes every later start stamp past `time`, although no batch may have that stamp. Each shard has a floor.
+void note_stamp_floor(storage::journal& journal, timestamp time, storage::shard_id shard = {});
 
 /// Of the shard's last batch with records; 0 if there is none, or it cannot be read.
 timestamp newest_stamp(storage::journal& journal, storage::shard_id shard);

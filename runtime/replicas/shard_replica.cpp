@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/mutation.hpp"
+#include "runtime/order/stored_stamps.hpp"
 #include "storage/backup/epoch.hpp"
 #include "storage/holdings/held_shards.hpp"
 
@@ -130,6 +131,11 @@ void shard_replica::on_configuration(const replication::configuration& members, 
   for (const auto& server : members.servers)
     if (server.role == replication::server_role::voter) voters.push_back(server.id);
   around_.stamps.set_voters(shard_, std::move(voters));
+}
+
+/// New voters have promised nothing in earlier closing rounds. The entry has come with a clock past those (ADR 0028).
+void shard_replica::on_configuration_append() {
+  note_stamp_floor(*around_.store.log, around_.stamps.clock().latest(), shard_);
 }
 
 void shard_replica::on_control_entry() {

@@ -229,6 +229,7 @@ class shard_replica final : public shard_log, private replication::group_listene
   void on_control_entry() override;
   void on_log_truncated(storage::log_index) override {}
   void on_configuration(const replication::configuration& members, storage::log_index, bool) override;
+  void on_configuration_append() override;
   void on_feed_failed(replication::server_id follower, const error& why) override;
   void on_conflict(storage::log_index index) override {
     if (verifier_) verifier_->on_conflict(index);

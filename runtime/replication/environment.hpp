@@ -47,6 +47,8 @@ class group_listener {
   /// What this server had from `from` on is void. It was never committed.
   virtual void on_log_truncated(storage::log_index from) = 0;
   virtual void on_configuration(const configuration& members, storage::log_index index, bool committed) = 0;
+  /// A configuration is about to be appended to this server's log. A cursor written now is durable with it.
+  virtual void on_configuration_append() {}
   /// A follower can't be brought level from this log.
   virtual void on_feed_failed(server_id follower, const error& why) = 0;
   /// This leader exchanges no messages until its oldest write completes, so that the others replace it.

@@ -43,6 +43,7 @@ void raft_group::append(log_index first, std::vector<entry_label> entries, std::
     } else {
       sealed.push_back(seal_entry(index, next_offset_, label.term, label.kind, label.members));
     }
+    if (label.kind == entry_kind::configuration) around_.listener.on_configuration_append();
     next_offset_ = sealed.back().next_offset;
     cache_.add(sealed.back());
     digest_.append(*sealed.back().data);

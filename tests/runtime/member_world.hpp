@@ -43,6 +43,7 @@ class seat final : public runtime::shard_host,
   runtime::feature_gate& features() { return links_.features(); }
   runtime::flight_recorder& flight() { return flight_; }
   runtime::shard_links& links() { return links_; }
+  runtime::stamp_tracker& stamps() { return stamps_; }
   shard_world::answer send(std::string id, counter::command command, std::string command_id = {});
   shard_world::view_answer look(std::string id, runtime::consistency wanted = runtime::consistency::linearizable);
   /// Begins to stop; true once it has.

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <chrono>
 
+#include "runtime/order/stored_stamps.hpp"
 #include "tests/runtime/member_world.hpp"
 
 using namespace bv;
@@ -302,6 +303,29 @@ TEST_CASE("replica: it hands over to whom it should when that one is level, and 
   REQUIRE(world.run_until([&] { return preferred.serves(); }, 3s));
   world.run_for(5s);
   CHECK(preferred.serves());
+}
+
+TEST_CASE("replica: after a crash, a new voter stamps past the clock that it had at its promotion") {
+  member_world world;
+  world.settle();
+  auto& leader = world.leader();
+  auto& voter = world.other_than(leader);
+  const auto await_vote = [&](bool votes) {
+    REQUIRE(world.run_until(
+        [&] { return voter.replica().votes() == votes && leader.replica().status().raft.configuration_committed; }));
+  };
+  leader.replica().group().demote(voter.id, [](const result<void>&) {});
+  await_vote(false);
+  const auto closed = world.time.now() + 1h;
+  voter.stamps().clock().observe(closed);  // as the leader's frames do in a node
+  leader.replica().group().promote(voter.id, [](const result<void>&) {});
+  await_vote(true);
+  world.settle();
+  voter.crash();
+  auto store = storage::open_memory_store(voter.disk, {.catches_up = false}).value();
+  stamp_tracker restarted(1, true);
+  load_stamps(restarted, store);
+  CHECK(restarted.seal({}, world.time.now()) > closed);
 }
 
 TEST_CASE("replica: a disk that fails takes it out, and what was under way is not said to be undone") {

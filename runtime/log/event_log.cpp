@@ -82,10 +82,18 @@ result<log_cursor> resume_cursor(event_log& log, std::string_view text) {
     return log_cursor{zeros(log.shard_count()), epoch};
   BV_ASSIGN(auto cursor, parse_cursor(text, log.shard_count()));
   if (cursor.epoch == epoch) return cursor;
+  // All shards are asked at once. One at a time, the first responses could expire before the last one arrives.
+  result<void> complete;
   for (std::uint16_t i = 0; i < log.shard_count(); ++i) {
-    BV_ASSIGN(const auto end, log.end_of_epoch(storage::shard_id{i}, cursor.epoch));
-    cursor.offsets[i] = std::min(cursor.offsets[i], end);
+    const auto end = log.end_of_epoch(storage::shard_id{i}, cursor.epoch);
+    if (end)
+      cursor.offsets[i] = std::min(cursor.offsets[i], *end);
+    else if (is_pending(end.error()))
+      complete = failure(end.error());
+    else
+      return failure(end.error());
   }
+  BV_TRY(complete);
   cursor.epoch = epoch;
   return cursor;
 }

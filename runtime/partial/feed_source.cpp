@@ -166,6 +166,7 @@ frames::feed_part feed_source::make_part(storage::shard_id shard, const subscrip
 
 bool feed_source::read_events(frames::feed_part& part, const feed_filter& filter, std::size_t size_bytes_max) {
   event_kinds kinds;
+  std::size_t scanned_bytes = 0;
   for (storage::event_offset at{part.after}; at.value < part.through;) {
     const auto page = around_.log.borrow(storage::shard_id{part.shard}, at, part_bytes_max, {});
     if (!page || page->through == at) return false;
@@ -173,8 +174,9 @@ bool feed_source::read_events(frames::feed_part& part, const feed_filter& filter
       if (event.offset.value > part.through) break;
       kinds.add(event_kinds::tag_of(event.type), event.ordinal);
       if (filter.passes(event)) put_event(part.events, event);
+      scanned_bytes += event.payload.size();
+      if (part.events.size() > size_bytes_max || scanned_bytes > scanned_bytes_max) return false;
     }
-    if (part.events.size() > size_bytes_max) return false;
     at = page->through;
   }
   part.kinds = kinds.to_bytes();

@@ -42,8 +42,9 @@ class feed_source {
   void flush(node_id to);
 
  private:
-  /// A part skips if it would have more events to look at, or more bytes.
+  /// A part skips if it would have more events or payload to look at, or more bytes.
   static constexpr std::uint64_t part_events_max = 16'384;
+  static constexpr std::size_t scanned_bytes_max = std::size_t{8} << 20;
   static constexpr std::size_t part_bytes_max = std::size_t{1} << 20, frame_bytes_max = std::size_t{4} << 20;
 
   struct subscription {

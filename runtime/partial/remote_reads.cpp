@@ -13,6 +13,8 @@ constexpr std::string_view page_service = "log/page", history_service = "log/his
 /// A replica reads on until it has a page of wanted events, or has read this many pages.
 constexpr unsigned scanned_pages_max = 64;
 constexpr std::size_t remote_page_bytes_max = std::size_t{4} << 20;
+/// The pages that actors may have requested: of all shards together, but at least so many of each.
+constexpr std::size_t pending_pages_max = 256, pending_pages_per_shard_min = 8;
 
 error log_pending(storage::shard_id shard) {
   return {error_kind::unavailable, "log_pending", "the events are being fetched from another node; retry",
@@ -38,9 +40,13 @@ result<bytes> serve_page(event_log& log, storage::shard_id shard, storage::decod
                                      : log.borrow(shard, through, size_bytes_max, wanted);
     if (!page && through == after) return failure(page.error());
     if (!page || page->through == through) break;
-    for (const auto& event : page->events)
-      if (event.offset <= end) put_event(response, event);
     through = std::min(page->through, end);
+    for (const auto& event : page->events) {
+      if (event.offset > through) break;
+      put_event(response, event);
+      // Small events are many times larger here than in their batch, where they share their record's metadata.
+      if (response.size() >= remote_page_bytes_max) through = event.offset;
+    }
     if (!response.empty() && response.size() >= size_bytes_max) break;
   }
   if (through == after) return failure(shard_unavailable(shard));  // this replica is behind
@@ -82,10 +88,16 @@ void serve_log_reads(shard_calls& calls, event_log& log) {
   });
 }
 
+remote_reads::remote_reads(storage::shard_id shard, std::size_t shard_count, shard_calls& calls, waker wake)
+    : shard_(shard),
+      pages_max_(static_cast<std::ptrdiff_t>(std::max(pending_pages_max / shard_count, pending_pages_per_shard_min))),
+      calls_(calls),
+      wake_(std::move(wake)) {}
+
 result<borrowed_page> remote_reads::page(const page_request& request) {
   pending_read read{.key = {}, .position = request.after.value, .end = request.end, .kinds = {}};
   read.kinds = event_kinds::of(request.wanted);
-  read.replaces_previous = request.size_bytes_max > 1;  // a bisection repeats all its earlier reads
+  read.is_page = request.size_bytes_max > 1;  // a bisection repeats all its earlier reads
   storage::put_varint(read.key, request.passes_dropped ? 1 : 0);
   put_interests(read.key, request.wanted);
   auto message = read.key;
@@ -139,30 +151,45 @@ result<shared_bytes> remote_reads::fetch(std::string_view service, bytes request
     BV_ASSIGN(auto response, calls_.call_and_wait(shard_, service, std::move(request)));
     return std::make_shared<const bytes>(std::move(response));
   }
-  {
-    const std::lock_guard lock(mutex_);
-    for (auto& known : reads_) {
-      if (known.position != read.position || known.key != read.key) continue;
-      if (!known.response || is_temporary(*known.response)) return failure(log_pending(shard_));
-      read.end = known.end;
-      known.was_delivered = true;
-      return *known.response;
-    }
-    // The reader has moved on, so its previous page is not needed any more.
-    if (read.replaces_previous)
-      std::erase_if(reads_, [&](const pending_read& known) { return known.was_delivered && known.key == read.key; });
-    if (reads_.size() == reads_max) {
-      rejected_kinds_ = event_kinds::all();
-      return failure(log_pending(shard_));
-    }
-    read.number = next_number_++;
-    reads_.push_back(read);
+  std::unique_lock lock(mutex_);
+  for (auto& known : reads_) {
+    if (known.position != read.position || known.key != read.key) continue;
+    if (!known.response || is_temporary(*known.response)) return failure(log_pending(shard_));
+    read.end = known.end;
+    known.was_delivered = true;
+    auto response = *known.response;
+    const auto rejected = known.is_page ? std::exchange(rejected_kinds_, std::nullopt) : std::nullopt;
+    lock.unlock();
+    if (rejected) wake_(*rejected);  // there is room for another page now
+    return response;
   }
+  if (!make_room(read)) {
+    (rejected_kinds_ ? *rejected_kinds_ : rejected_kinds_.emplace()).add(read.kinds);
+    return failure(log_pending(shard_));
+  }
+  read.number = next_number_++;
+  reads_.push_back(read);
+  lock.unlock();
   calls_.call(shard_, service, std::move(request),
               [weak = weak_from_this(), number = read.number](result<bytes> response) {
                 if (const auto self = weak.lock()) self->on_response(number, std::move(response));
               });
   return failure(log_pending(shard_));
+}
+
+bool remote_reads::make_room(const pending_read& read) {
+  if (!read.is_page) return reads_.size() < reads_max;
+  // The reader has moved on, so its previous page is not needed any more.
+  std::erase_if(reads_, [&](const pending_read& known) { return known.was_delivered && known.key == read.key; });
+  if (std::ranges::count(reads_, true, &pending_read::is_page) < pages_max_) return reads_.size() < reads_max;
+  // A reader that has not come for its page since the last expire() may be gone.
+  const auto unused = std::ranges::find_if(reads_, [](const pending_read& known) {
+    return known.is_page && known.response && !is_temporary(*known.response) &&
+           (known.was_delivered || known.responded_ms);
+  });
+  if (unused == reads_.end()) return false;
+  reads_.erase(unused);
+  return true;
 }
 
 void remote_reads::on_response(std::uint64_t number, result<bytes> response) {

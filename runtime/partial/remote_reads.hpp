@@ -17,7 +17,8 @@ namespace bv::runtime {
 void serve_log_reads(shard_calls& calls, event_log& log);
 
 /// Reads one shard's events from a replica. A thread that may wait gets the response. Any other gets `log_pending`, and
-/// the response is kept until the same read is repeated. Threads: any.
+/// the response is kept until the same read is repeated. Only a few such pages are requested or kept at a time, which
+/// bounds the memory here and the replica's send queue. Threads: any.
 class remote_reads : public std::enable_shared_from_this<remote_reads> {
  public:
   /// Tells the readers of these kinds to repeat their reads. Called on any thread.
@@ -30,8 +31,7 @@ class remote_reads : public std::enable_shared_from_this<remote_reads> {
     bool passes_dropped = false;
   };
 
-  remote_reads(storage::shard_id shard, shard_calls& calls, waker wake)
-      : shard_(shard), calls_(calls), wake_(std::move(wake)) {}
+  remote_reads(storage::shard_id shard, std::size_t shard_count, shard_calls& calls, waker wake);
 
   /// The page ends at `end` at the latest. `at_end` is not set.
   result<borrowed_page> page(const page_request& request);
@@ -56,15 +56,19 @@ class remote_reads : public std::enable_shared_from_this<remote_reads> {
     event_kinds kinds;
     std::optional<result<shared_bytes>> response = {};
     std::optional<std::uint64_t> responded_ms = {};  ///< set by the next expire()
-    bool was_delivered = false, replaces_previous = false;
+    bool was_delivered = false;
+    bool is_page = false;  ///< its reader needs no earlier response again
   };
 
   /// `read.end` is set to that of the call that has the response.
   result<shared_bytes> fetch(std::string_view service, bytes request, pending_read& read);
+  /// Discards responses that are not needed any more. False if the read has to wait. Requires the lock.
+  bool make_room(const pending_read& read);
   void on_response(std::uint64_t number, result<bytes> response);
   void forget(const bytes& key, std::uint64_t position);
 
   const storage::shard_id shard_;
+  const std::ptrdiff_t pages_max_;
   shard_calls& calls_;
   const waker wake_;
   mutable std::mutex mutex_;

@@ -86,6 +86,7 @@ void seat::start() {
   integrity.emplace(*store.log, 1);
   auto& log = log_.emplace(store, 1, true);
   auto& calls = calls_.emplace(runtime::call_exchange::environment{id, log.holdings(), {}, {}, {}, {}});
+  log.connect(calls, seed, {});
   const runtime::cluster_place place{id, links_, world_.group, permits_, stamps_, *integrity, fetcher_, log, calls};
   member_ = std::make_unique<runtime::shard_member>(only_shard, seed, place,
                                                     runtime::shard_member::environment{.store = store,

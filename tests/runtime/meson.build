@@ -42,4 +42,4 @@ unit_tests += {'integrity': {'program': 'runtime', 'suite': 'runtime', 'timeout'
   'sources': files('integrity/log_check_test.cpp', 'integrity/replica_verifier_test.cpp')}}
 
 unit_tests += {'feeds': {'program': 'runtime', 'suite': 'runtime', 'timeout': 120,
-  'sources': files('partial/call_exchange_test.cpp', 'partial/feed_test.cpp')}}
+  'sources': files('partial/call_exchange_test.cpp', 'partial/feed_test.cpp', 'partial/remote_subscription_test.cpp')}}

@@ -19,6 +19,8 @@ namespace {
 /// Of all shards together.
 constexpr std::size_t tails_size_bytes_max = std::size_t{32} << 20;
 constexpr std::uint64_t between_stores_ms = 1'000;
+/// The restore epoch is read from the log of shard 0, which this node may never have held.
+constexpr std::string_view feed_epoch_cursor = "replication/feed/epoch";
 
 }  // namespace
 
@@ -41,21 +43,24 @@ void committed_log::connect(shard_calls& calls, std::uint64_t seed, const shard_
     auto& state = *shards_[shard.value];
     state.fed = std::make_shared<fed_shard>(shard, shards_.size(), seed);
     // Only the shard's actor announces its growth.
-    state.fed->remote = std::make_shared<remote_reads>(shard, calls, [this, shard, run_on_shard](const auto& kinds) {
+    const auto wake = [this, shard, run_on_shard](const event_kinds& kinds) {
       run_on_shard(shard, [this, shard, kinds] { followers_->notify(shard, kinds); });
-    });
-    const auto index = store_.log->read_cursor(storage::feed_cursor, shard).value_or(storage::event_offset{}).value;
+    };
+    state.fed->remote = std::make_shared<remote_reads>(shard, shards_.size(), calls, wake);
+    const auto stored = [&](std::string_view cursor) {
+      return store_.log->read_cursor(cursor, shard).value_or(storage::event_offset{}).value;
+    };
+    const auto index = stored(storage::feed_cursor);
     if (index == 0) {
       holdings_[shard].stamp_ns = (state.stored_stamp = newest_stamp(*store_.log, shard)).ns;
       continue;
     }
-    const auto end = store_.log->read_cursor(storage::feed_end_cursor, shard).value_or(storage::event_offset{}).value;
     holdings_[shard].held = false;
     holdings_[shard].applied = state.fed->stored_index = index - 1;
-    state.committed = std::max<std::uint64_t>(end, 1) - 1;
+    state.committed = std::max<std::uint64_t>(stored(storage::feed_end_cursor), 1) - 1;
     state.fed->has_position = index > 1;
-    const auto stamp = store_.log->read_cursor(storage::feed_stamp_cursor, shard).value_or(storage::event_offset{});
-    state.fed->end_stamp = timestamp{static_cast<std::int64_t>(stamp.value)};
+    state.fed->end_stamp = timestamp{static_cast<std::int64_t>(stored(storage::feed_stamp_cursor))};
+    shard_holdings::raise(observed_epoch_, stored(feed_epoch_cursor));
     stamps_.commit(shard, storage::log_index{index - 1}, {});
   }
 }
@@ -141,6 +146,7 @@ void committed_log::maintain(storage::shard_id shard, std::uint64_t now_ms) {
 void committed_log::store_position(storage::shard_id shard) {
   auto& state = *shards_[shard.value];
   state.fed->stored_index = holdings_[shard].applied;
+  if (epoch() != 0) store_.log->write_cursor(feed_epoch_cursor, shard, storage::event_offset{epoch()});
   store_.log->write_cursor(storage::feed_stamp_cursor, shard, {});
   store_.log->write_cursor(storage::feed_end_cursor, shard, end(shard).next());
   store_.log->write_cursor(storage::feed_stamp_cursor, shard,

@@ -116,8 +116,7 @@ void shard_member::tick_feed() {
   const auto now_ms = around_.host.now_ms();
   if (is_fed() && replica_.has_begun()) feed_.tick(now_ms, level_.any() || elsewhere_.any());
   update_holding();
-  // A read that began before the shard was held may still have to be repeated.
-  if (is_fed() || is_partial_ || drop_question_at_ms_ != 0) place_.log.maintain(shard_, now_ms);
+  place_.log.maintain(shard_, now_ms);  // also if the shard is held: earlier reads may have left responses
   if (!is_fed() || is_wanted_here_ || !replica_.has_copy() || stopping_ || place_.integrity.is_quarantined()) return;
   if (drops_early()) return replica_.drop_copy({});
   if (!is_settled_ || has_substitute_ || feed_.leader().value == 0 || now_ms < drop_question_at_ms_) return;

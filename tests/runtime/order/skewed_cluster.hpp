@@ -49,21 +49,26 @@ struct skewed_cluster {
   void start(member& starting) {
     starting.store = storage::open_memory_store(starting.disk, {.catches_up = false}).value();
     starting.links.emplace(starting.hello.address, ++starts, time, net, board);
+    std::vector<std::shared_ptr<const runtime::projection>> projections{
+        std::make_shared<sequence_view>(),
+        std::make_shared<sequence_view>(runtime::event_order::per_entity, "unordered")};
+    if (per_shard_view) projections.push_back(per_shard_view);
     starting.node.emplace(
         actors.system(), starting.store, starting.clock,
-        runtime::node_options{
-            .shards = 4,
-            .seed = random.next(),
-            .bounds = {.log_page_size_bytes_max = std::size_t{1} << random.below(16)},
-            .aggregates = {make_counter()},
-            .projections = {std::make_shared<sequence_view>(),
-                            std::make_shared<sequence_view>(runtime::event_order::per_entity, "unordered")},
-            .handlers = make_handler ? std::vector{make_handler()} : handler_list{},
-            .notes =
-                [this](const runtime::note& logged) {
-                  if (logged.level == runtime::note_level::error) errors += logged.message;
-                },
-            .cluster = runtime::cluster_options{.self = starting.hello, .net = &*starting.links, .founded = charter}});
+        runtime::node_options{.shards = 4,
+                              .seed = random.next(),
+                              .bounds = {.log_page_size_bytes_max = std::size_t{1} << random.below(16)},
+                              .aggregates = {make_counter()},
+                              .projections = std::move(projections),
+                              .handlers = make_handler ? std::vector{make_handler()} : handler_list{},
+                              .notes =
+                                  [this](const runtime::note& logged) {
+                                    if (logged.level == runtime::note_level::error) errors += logged.message;
+                                  },
+                              .cluster = runtime::cluster_options{.self = starting.hello,
+                                                                  .net = &*starting.links,
+                                                                  .founded = charter,
+                                                                  .founds_partial = per_shard_view != nullptr}});
     starting.node->start([](const result<void>&) {});
   }
 
@@ -131,6 +136,7 @@ struct skewed_cluster {
   sim::network net;
   sim::switchboard board;
   std::function<std::shared_ptr<runtime::event_handler>()> make_handler;  ///< optional: one for each start
+  std::shared_ptr<const runtime::projection> per_shard_view;              ///< optional; the cluster is then partial
   std::string errors;
   std::uint64_t starts = 0;
   std::int64_t sent = 0;

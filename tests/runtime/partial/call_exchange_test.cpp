@@ -56,6 +56,25 @@ struct three_nodes {
   }
 };
 
+/// Node 1 reads one of 64 shards.
+struct remote_shard : three_nodes {
+  listed_log log;
+  int wake_ups = 0;
+  const std::shared_ptr<remote_reads> reads =
+      std::make_shared<remote_reads>(storage::shard_id{}, 64, nodes[0], [this](const auto&) { ++wake_ups; });
+
+  remote_shard() { serve_log_reads(nodes[1], log); }
+  result<borrowed_page> read(std::uint64_t after) {
+    return reads->page({storage::event_offset{after}, log.end({}), 1000, {}});
+  }
+  /// Reads twice, with time for a call in between.
+  result<borrowed_page> fetch(std::uint64_t after) {
+    std::ignore = read(after);
+    run_for(time, 1ms);
+    return read(after);
+  }
+};
+
 }  // namespace
 
 TEST_CASE("calls: the source of the feed responds") { CHECK(three_nodes().call(1ms) == "2"); }
@@ -107,7 +126,7 @@ TEST_CASE("remote reads: an actor's read is pending until the page is there, als
   serve_log_reads(cluster.nodes[1], log);
   int wake_ups = 0;
   const auto reads =
-      std::make_shared<remote_reads>(storage::shard_id{}, cluster.nodes[0], [&](const auto&) { ++wake_ups; });
+      std::make_shared<remote_reads>(storage::shard_id{}, 1, cluster.nodes[0], [&](const auto&) { ++wake_ups; });
   const std::vector<event_interest> carts{{"cart"}};
   const auto read = [&] { return reads->page({storage::event_offset{1}, storage::event_offset{3}, 1000, carts}); };
 
@@ -127,6 +146,38 @@ TEST_CASE("remote reads: an actor's read is pending until the page is there, als
   REQUIRE((page && page->events.size() == 1));
   CHECK(page->events[0].payload == "payload 3");
   CHECK(page->through.value == 3);
+}
+
+TEST_CASE_FIXTURE(remote_shard, "remote reads: only a few pages wait for their readers") {
+  for (int i = 0; i < 100; ++i) log.add("cart");
+  for (std::uint64_t after = 0; after < 100; ++after) REQUIRE_FALSE(read(after));
+  run_for(time, 1ms);
+  CHECK(wake_ups == 8);
+  CHECK_FALSE(fetch(99));
+
+  SUBCASE("a page that is taken makes room, and wakes the readers that had none") {
+    CHECK(read(0));
+    CHECK(wake_ups == 9);
+    CHECK(fetch(99));
+  }
+  SUBCASE("readers that are gone do not keep the room") {
+    reads->expire(1);
+    CHECK(fetch(99));
+  }
+}
+
+TEST_CASE_FIXTURE(remote_shard, "remote reads: a local page that is too large for a response is sent in pieces") {
+  for (int i = 0; i < 30; ++i) {
+    log.add("picture");
+    log.events.back().payload.resize(std::size_t{1} << 20);
+  }
+  for (std::uint64_t after = 0; after < log.events.size();) {
+    const auto page = fetch(after);
+    REQUIRE(page);
+    CHECK(page->events.size() <= 4);
+    for (const auto& event : page->events) CHECK(event.offset.value == ++after);
+    REQUIRE(page->through.value == after);
+  }
 }
 
 }  // namespace bv::runtime::partial_test

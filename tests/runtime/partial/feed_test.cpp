@@ -195,6 +195,18 @@ TEST_CASE("feed: a subscriber that is far behind gets only the position") {
   CHECK_FALSE(feed.read_last(carts));
 }
 
+TEST_CASE("feed: the source does not scan a long run of large events, although none passes the filter") {
+  feed_pair feed;
+  feed.lease_carts();
+  for (int i = 0; i < 10; ++i) {
+    feed.commit("picture");
+    feed.log.events.back().payload.resize(std::size_t{1} << 20);
+  }
+  feed.run(200ms);
+  CHECK(feed.end.value == 12);
+  CHECK_FALSE(feed.read_last(carts));
+}
+
 TEST_CASE("feed: a subscriber leaves a source that no longer holds the shard") {
   feed_pair feed;
   CHECK(feed.subscriber.leader() == node_id{1});

@@ -27,6 +27,7 @@ constexpr std::size_t unordered_read_ahead_bytes = std::size_t{1} << 20;
 constexpr std::size_t page_bytes_factor = 4;
 constexpr std::uint64_t history_at_once_max = 64;
 constexpr duration delay_after_trouble = std::chrono::seconds{5};
+constexpr duration deferral_pause_max = std::chrono::seconds{1};
 
 /// The previous event is settled, so this one gets all its attempts, and the first of them now.
 void continue_at(model::retry& stored, std::uint64_t version) {
@@ -86,30 +87,36 @@ void lane::read(timestamp now) {
     if (offset.value >= std::min(until, source_->log().end(shard).value)) continue;
     auto page = runtime::without_waiting([&] { return source_->page(shard, offset, accepts_); });
     if (runtime::is_deferred(page)) {
-      defer(shard, now);
-      continue;
+      // In a backlog the shard keeps its turn. Others would use up the room, and its page would expire unread.
+      if (defer(shard, now) >= runtime::deferred_read_delay || !was_full_) continue;
+      return void(next_shard_ = shard.value);
     }
     if (!page) {
       findings_->trouble = page.error();
       reads_at_ = now + delay_after_trouble;
       return;
     }
-    deferred_since_.erase(shard);
+    deferrals_.erase(shard);
     offset.value = std::min((*page)->through, until);
     add_page(shard, *std::move(page), until);
     ++pages;
     if (offset.value < std::min(until, source_->log().end(shard).value)) has_more_ = true;
   }
-  if (!has_room()) has_more_ = false;
+  was_full_ = !has_room();
+  if (was_full_) has_more_ = false;
 }
 
-/// The other shards continue. A fetch that fails is repeated, so only the time shows that a shard is unavailable.
-void lane::defer(storage::shard_id shard, timestamp now) {
+/// Returns for how long the shard's reads have been deferred. A fetch that fails is repeated, so only that time shows
+/// that a shard is unavailable. A pause in which the lane had no room does not count.
+duration lane::defer(storage::shard_id shard, timestamp now) {
   repeats_at_ = now + runtime::deferred_read_delay;
-  auto& since = deferred_since_.try_emplace(shard, now).first->second;
-  if (now - since < delay_after_trouble) return;
-  since = now;
-  findings_->trouble = runtime::shard_unavailable(shard);
+  auto& known = deferrals_.try_emplace(shard, deferral{now, now, now}).first->second;
+  if (now - std::exchange(known.latest, now) > deferral_pause_max) known = {now, now, now};
+  if (now - known.reported >= delay_after_trouble) {
+    known.reported = now;
+    findings_->trouble = runtime::shard_unavailable(shard);
+  }
+  return now - known.first;
 }
 
 void lane::add_page(storage::shard_id shard, std::unique_ptr<message_page> page, std::uint64_t until) {

@@ -83,9 +83,14 @@ class lane {
   };
   using held_map = std::map<std::string, held_entity, std::less<>>;
 
+  /// Consecutive reads of a shard that were deferred.
+  struct deferral {
+    timestamp first, latest, reported;
+  };
+
   [[nodiscard]] bool has_room() const;
   [[nodiscard]] runtime::log_cursor cursor_before(bool (*holds)(const lane_message&)) const;
-  void defer(storage::shard_id shard, timestamp now);
+  duration defer(storage::shard_id shard, timestamp now);
   void add_page(storage::shard_id shard, std::unique_ptr<message_page> page, std::uint64_t until);
   bool enqueue(lane_message& entry);
   void settle(lane_message& entry);
@@ -102,9 +107,10 @@ class lane {
   std::optional<runtime::log_cursor> end_;
   std::uint16_t next_shard_ = 0;
   timestamp reads_at_;  ///< after trouble
-  std::map<storage::shard_id, timestamp> deferred_since_;
+  std::map<storage::shard_id, deferral> deferrals_;
   timestamp repeats_at_;   ///< for a read that is pending
   bool has_more_ = false;  ///< it stopped reading only to let others work
+  bool was_full_ = false;  ///< the last read used up the room
   bool rewind_due_ = false;
 
   std::vector<std::deque<std::unique_ptr<message_page>>> pages_;  ///< by shard; each has an unsettled message

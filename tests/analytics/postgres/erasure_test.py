@@ -1,12 +1,15 @@
 """Personal fields in PostgreSQL, and their erasure."""
 # covers: protocols/postgres/eraser.cpp, protocols/postgres/personal_columns.cpp
 import contextlib
+import shutil
+import subprocess
 import unittest
 from pathlib import Path
 from typing import Any
 
-from bv_node import eventually, temporary_folder
+from bv_node import binary, eventually, temporary_folder
 from checked import Browser, Checked, bearer
+from cluster import Cluster
 from postgres_server import Postgres
 
 PATIENCE_S = 90
@@ -73,6 +76,21 @@ class erasure_test(unittest.TestCase):
         self.assertEqual(self.database.rows(totals), before[0])
         self.assertGreaterEqual(self.database.dump().count("yuri"), before[1])
         eventually("the node has logged it", lambda: self.node.log_line("a connector has applied erasures"))
+
+    def test_an_erasure_reaches_the_rows_of_shards_that_the_connectors_node_does_not_hold(self) -> None:
+        cluster = self.enterContext(contextlib.closing(Cluster(self.folder, copies="replicas", replicas=1)))
+        subprocess.run([binary(), "access", "init", self.folder / "access.keys"], check=True, capture_output=True)
+        for name, member in cluster.nodes.items():
+            node = cluster.nodes[name] = Checked.at(member.folder, {**member.settings, "BV_ACCESS_ROLES": "guest order:read order:write"})
+            node.config = self.database.config(self.folder, CRM)
+            shutil.copy(self.folder / "access.keys", member.folder)
+        self.node = cluster.start().nodes["a"]
+        erased = [self.order(f"zora{number}") for number in range(6)]
+        self.order("yuri")
+        for principal in erased:
+            self.erase(principal)
+        self.await_erasure("zora")
+        self.assertIn("bitvelocity.order__placed", self.tables_with("yuri"))
 
     def test_an_erasure_is_applied_after_a_pause_and_again_after_the_database_has_lost_it(self) -> None:
         self.start()

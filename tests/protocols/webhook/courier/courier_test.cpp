@@ -81,6 +81,25 @@ TEST_CASE("courier: a shard whose reads are pending delays no other, and loses n
   CHECK(world.ids(2) == id_set{late});
 }
 
+TEST_CASE("courier: in a backlog, a shard whose pages must be fetched gets its turn and is not reported") {
+  constexpr std::size_t backlog = 12'000;
+  courier_world world;
+  world.create();
+  world.pass(5s);
+  world.log.page_events_max = 500;  // more than the receiver takes before a fetched page expires
+  timestamp requested_at;
+  world.log.is_pending = [&](storage::shard_id shard) {
+    if (shard.value != 0) return false;
+    if (world.now - requested_at > 2s) requested_at = world.now;
+    return world.now == requested_at;
+  };
+  for (std::size_t i = 0; i < backlog; ++i) world.happen(3 * i + 1);
+  world.pass(1s);
+  const auto fetched = world.happen(0);
+  while (world.requests.size() < backlog - 2'000) world.pass(1s);
+  CHECK(world.ids().contains(fetched));
+}
+
 TEST_CASE("courier: a new endpoint starts at the same event in a shard that the node does not hold") {
   for (std::size_t older = 0; older < 20; ++older) {
     CAPTURE(older);

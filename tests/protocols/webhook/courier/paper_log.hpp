@@ -18,6 +18,7 @@ class paper_log final : public runtime::event_log {
   /// Retention takes all that is older.
   timestamp kept_since;
   bool led = true;
+  int page_events_max = 7;
   /// If set, the node holds no shard, and this is asked before each read.
   std::function<bool(storage::shard_id)> is_pending;
   /// The log continues from its present end in a new restore epoch.
@@ -49,7 +50,7 @@ class paper_log final : public runtime::event_log {
                                         std::span<const runtime::event_interest> wanted) override {
     if (is_pending && is_pending(shard)) return failure(error_kind::unavailable, "log_pending", "it is on its way");
     runtime::event_page page{.through = after};
-    for (int count = 0; count < 7 && page.through < end(shard); ++count) {
+    for (int count = 0; count < page_events_max && page.through < end(shard); ++count) {
       const auto& one = shards_[shard.value][page.through.value++];
       if (one.at >= kept_since && runtime::wanted(wanted, one.entity.type(), one.ordinal)) page.events.push_back(one);
     }

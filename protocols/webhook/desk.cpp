@@ -4,11 +4,13 @@
 #include "base/trace_context.hpp"
 #include "protocols/connector/delivery/retry_schedule.hpp"
 #include "protocols/edge/door/credentials.hpp"
+#include "runtime/partial/deferred_reads.hpp"
 
 namespace bv::webhook {
 namespace {
 
 constexpr duration after_failed_look = std::chrono::seconds{1};
+constexpr duration feeds_awaited_for = std::chrono::seconds{5};
 
 /// Of an answer only its status is kept: else the owner could read what the node can reach.
 outcome outcome_of(const result<http_client::answer>& came, timestamp now) {
@@ -94,16 +96,21 @@ void desk::pause_unauthorized() {
 void desk::look() {
   is_stale_ = false;
   is_looking_ = true;
-  at_.entities.view({.entity = endpoint_},
-                    at_.answers.handler([this, alive = weak_from_this()](const result<runtime::entity_view>& seen) {
-                      if (alive.expired()) return;
-                      is_looking_ = false;
-                      const auto taken = seen.and_then([this](const auto& it) { return take_up(it); });
-                      if (taken) return;
-                      if (seen) warn("an endpoint can't be served", describe(taken.error()));
-                      is_stale_ = true;
-                      looks_at_ = edge::machine_time() + after_failed_look;
-                    }));
+  const auto on_state = at_.answers.handler([this, alive = weak_from_this()](const result<runtime::entity_view>& seen) {
+    if (alive.expired()) return;
+    is_looking_ = false;
+    const auto taken = seen.and_then([this](const auto& it) { return take_up(it); });
+    if (taken) return;
+    if (seen) warn("an endpoint can't be served", describe(taken.error()));
+    is_stale_ = true;
+    looks_at_ = edge::machine_time() + after_failed_look;
+  });
+  const auto read_state = [&entities = at_.entities, key = endpoint_, on_state](const result<void>&) {
+    entities.view({.entity = key}, on_state);
+  };
+  if (courier_ || runtime::holds_all_shards(at_.from.log)) return read_state({});
+  // A new endpoint searches the log for its start. Older events that a feed brings after that would be delivered.
+  at_.entities.when_current(edge::machine_time() + feeds_awaited_for, at_.answers.handler(read_state));
 }
 
 result<void> desk::take_up(const runtime::entity_view& seen) {

@@ -5,20 +5,19 @@ import re
 import shutil
 import subprocess
 import unittest
+from base64 import urlsafe_b64decode
 from contextlib import ExitStack, closing, suppress
 from hashlib import sha256
-from pathlib import Path
 
 import membership_streams as streams
-from bv_node import Node, binary, eventually, hosting, long_only, temporary_folder
+from bv_node import Node, binary, eventually, hosting, long_only
 from caf_clients import gateway_settings
 from checked import Checked, bearer, code_of
-from cluster import Cluster, admin, at_rest
-from diaries import DOMAIN
+from cluster import admin, at_rest
+from diary_cluster import NAMES, SHARDS, PartialCluster
 from event_stream import Stream
 from mock_service import MockService
 
-NAMES, SHARDS = tuple("abcde"), 5
 TRACE_ID = "4bf92f3577b34da6a3ce929d0e0e4736"
 
 
@@ -31,64 +30,9 @@ def read_until(stream, markers):
     return text
 
 
-class PartialCluster:
-    settings: dict = {}
-    headers: dict = {}
-
-    @classmethod
-    def setUpClass(cls):
-        cls.folder = Path(cls.enterClassContext(temporary_folder()))
-        (cls.folder / "domain.lua").write_text(DOMAIN)
-        settings = {**hosting(), "BV_LUA_FILES": cls.folder / "domain.lua", **cls.settings}
-        cls.cluster = cls.enterClassContext(closing(Cluster(cls.folder, SHARDS, NAMES, settings=settings, copies="replicas")))
-        cls.prepare()
-        cls.nodes = cls.cluster.start().nodes
-        cls.holders = [set(shard["holders"]) for shard in cls.cluster.report()["shards"]]
-
-    @classmethod
-    def prepare(cls):
-        pass
-
-    def get(self, name, path):
-        return self.nodes[name].request("GET", path, user=None if self.headers else "boss", headers=self.headers)
-
-    def post(self, name, path, body, headers=None):
-        return self.nodes[name].request("POST", path, body, None if self.headers else "boss", headers=self.headers | (headers or {}))
-
-    def write(self, diary, text, **options):
-        response = self.post("a", f"/api/actors/diary/{diary}/write", {"text": text}, **options)
-        self.assertTrue(response.ok, response.body)
-
-    def start_run(self, saga, business_id):
-        response = self.post("a", f"/api/bv/sagas/{saga}-{business_id}/start", {"definition": saga})
-        self.assertTrue(response.ok, response.body)
-
-    def shard_of(self, entity):
-        history = self.get("a", f"/api/actors/{entity}/events")
-        self.assertTrue(history.ok, history.body)
-        return int(history.json["items"][0]["eventId"].split("-")[0])
-
-    def diary_per_shard(self, prefix, text="first"):
-        """Writes to new diaries until each shard has one. Returns the first of each shard, and all of them."""
-        by_shard, written = {}, []
-        while len(by_shard) < SHARDS:
-            written.append(f"{prefix}-{len(written)}")
-            self.write(written[-1], text)
-            by_shard.setdefault(self.shard_of(f"diary/{written[-1]}"), written[-1])
-        return by_shard, written
-
-    def kill_holders(self, shard):
-        """Returns the names of the other nodes."""
-        def revive():
-            for name in self.holders[shard]:
-                self.nodes[name].spawn()
-            for node in self.nodes.values():
-                node.wait_until_ready()
-
-        self.addCleanup(revive)
-        for name in self.holders[shard]:
-            self.nodes[name].kill()
-        return sorted(set(NAMES) - self.holders[shard])
+def epoch_of(cursor):
+    """The varint after the count and the offsets, as a list that is empty if the log was never restored."""
+    return re.findall(rb"[\x80-\xff]*[\x00-\x7f]", urlsafe_b64decode(cursor + "=="))[1 + SHARDS:]
 
 
 class WithKeys(PartialCluster):
@@ -189,8 +133,10 @@ class protocols_test(WithKeys, unittest.TestCase):
                     for shard in shards:
                         self.assertEqual(re.findall(rf"<<(\w+){shard}>>", text), ["old", "new"])
 
-    def test_a_webhook_gets_the_events_of_all_shards(self):
+    def test_a_webhook_gets_the_later_events_of_all_shards(self):
         receiver = self.enterContext(closing(MockService()))
+        for number in range(4 * SHARDS):
+            self.write(f"hook-{1000 + number}", "before the registration")
         created = self.post("a", "/api/webhooks", {"url": receiver.url, "events": ["diary"], "secret": "whsec_" + "A" * 43 + "="})
         self.assertTrue(created.ok, created.body)
         _, written = self.diary_per_shard("hook")
@@ -370,6 +316,23 @@ class restored_test(PartialCluster, unittest.TestCase):
                     texts += [message["data"]["payload"]["text"] for message in [stream.next_message()] if "data" in message]
             page = self.get(name, f"/api/events?type=diary&limit=1000&after={self.old_cursor}").json
             self.assertEqual((texts, [event["payload"]["text"] for event in page["items"]]), (["new"] * 20, ["new"] * 20))
+
+    def test_a_node_remembers_the_restore_while_shard_0_is_down(self):
+        name = min(set(NAMES) - self.holders[0] - {"a"})
+        diary = next(f"diary/d{number}" for number in range(20) if name in self.holders[self.shard_of(f"diary/d{number}")])
+
+        def cursor():
+            return self.get(name, f"/api/events?entity={diary}").json.get("cursor")
+
+        at_rest(self.cluster)
+        before = cursor()
+        for node in self.nodes.values():
+            self.assertEqual(node.stop(), 0)
+        self.addCleanup(self.cluster.start)
+        self.nodes[name].spawn()
+        self.addCleanup(self.nodes[name].stop)
+        self.nodes[name].port = eventually("the node listens", self.nodes[name].find_port)
+        self.assertEqual(epoch_of(eventually("the node responds", cursor)), epoch_of(before))
 
 
 @long_only

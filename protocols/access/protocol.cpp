@@ -115,7 +115,7 @@ class service final : public edge::service {
               {entity_key::default_tenant, {}, "access.policies", {}, *loaded ? "ok" : loaded->error().code, {}, {}});
       }
     }
-    wrong_key_file_ = around_.is_passive && checked_ && checked_->has_wrong_key_file();
+    wrong_key_file_ = checked_ && checked_->has_wrong_key_file();
     return checked_ && checked_->tick() ? duration::zero() : between_ticks;
   }
 
@@ -127,7 +127,7 @@ class service final : public edge::service {
   const std::shared_ptr<why_query> why_ = std::make_shared<why_query>();
   std::optional<policy_files> policies_;
   std::atomic<bool> refused_{false};
-  std::atomic<bool> wrong_key_file_{false};  ///< only in a region that is not the primary
+  std::atomic<bool> wrong_key_file_{false};
   std::chrono::steady_clock::time_point files_due_at_;
   std::shared_ptr<checked_node> checked_;  ///< null in auth mode dev
   std::optional<runtime::log_thread> ticks_;

@@ -151,15 +151,22 @@ class rules_test(unittest.TestCase):
         self.assertNotEqual((c.folder / "access.keys").read_bytes(), (self.folder / "access.keys").read_bytes())
         self.assertEqual(c.bv("audit", "verify").returncode, 0)
 
-    def test_a_node_that_joins_with_another_key_file_takes_no_command(self) -> None:
+    def test_a_node_that_joins_with_another_key_file_exits(self) -> None:
         nodes = [Checked.at(member.folder, member.settings | {"BV_NODE_SAMPLE_DATA": "false"}) for member in Cluster(self.folder, shards=4).nodes.values()]
         for node in nodes:
             subprocess.run([binary(), "access", "init", node.folder / "access.keys"], check=True)
             self.addCleanup(node.close)
             node.spawn()
-        eventually("two have found out", lambda: sum("wrong_key_file" in node.log for node in nodes) == 2, 60)
-        told = [node.bv("access", "key", "probe", "--role", "customer") for node in nodes]
-        self.assertEqual(sorted((one.returncode, "wrong_key_file" in one.stderr) for one in told), [(0, False), (1, True), (1, True)])
+        eventually("two have exited", lambda: sum(node.process.poll() == 1 for node in nodes) == 2, 60)
+        self.assertEqual({(node.process.poll(), "wrong_key_file" in node.log) for node in nodes}, {(None, False), (1, True)})
+        key_file = next(node for node in nodes if node.process.poll() is None).folder / "access.keys"
+        for node in nodes:
+            if node.process.poll() == 1:
+                shutil.copy(key_file, node.folder)
+                node.spawn()
+        for node in nodes:
+            node.wait_until_ready()
+            eventually("it accepts commands", lambda: node.bv("access", "key", "probe", "--role", "customer").returncode == 0)
 
 
 if __name__ == "__main__":

@@ -251,16 +251,17 @@ void running_node::parts::make_readiness() {
 
 result<void> running_node::parts::health() {
   if (const std::lock_guard lock(lost_files_mutex); lost_files) return failure(*lost_files);
-  if (!region) return node->health();
-  BV_TRY(check_region_ready(region->site().status()));
+  if (region) BV_TRY(check_region_ready(region->site().status()));
   BV_TRY(node->health());
-  if (!is_follower()) return {};
-  // It could not start as the primary, so it must not count as a follower until then.
+  // The node would show personal fields as erased. It could not know at its start if it lacked the issuer's events.
   std::vector<std::string> codes;
   if (protocols) protocols->add_warnings(codes);
   if (std::ranges::count(codes, "wrong_key_file") > 0)
     return failure(error_kind::unavailable, "wrong_key_file",
-                   "a follower needs a copy of the primary region's key file", "[access] key_file");
+                   is_follower() ? "a follower needs a copy of the primary region's key file"
+                                 : "this data belongs to another key file; copy the file from another node",
+                   "[access] key_file");
+  if (!is_follower()) return {};
   // Reads and forwarded writes need no majority of the local cluster.
   if (auto local = cluster_node().health();
       !local && local.error().code != "no_majority" && local.error().code != "no_leader")

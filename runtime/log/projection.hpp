@@ -158,7 +158,7 @@ class projection {
   virtual result<void> apply(const logged_event& event, projection_rows& rows) const = 0;
 
   /// Removes the rows of an expired saga run, which has no event for that. Rows of a run that began after `until` stay:
-  /// it has reused the ID. Called more than once for a run.
+  /// it has reused the ID. Called more than once for a run, and only in a per-shard read model.
   virtual result<void> remove_expired_run(const entity_key& /*run*/, timestamp /*until*/,
                                           projection_rows& /*rows*/) const {
     return {};

@@ -341,37 +341,19 @@ result<void> node::parts::spawn_followers() {
   const auto erasable = erasable_types(options.aggregates, options.projections, options.notes);
   recoverers.push_back(system.spawn<recovery_actor>(store, log, options.bounds));  // no shard's: it is busy for long
   std::vector<retention_runner::holder> holders;
-  std::vector<caf::actor> read_models, run_read_models, global_run_read_models;
+  std::vector<caf::actor> read_models, run_read_models;
   for (const auto& rules : options.projections) {
     if (rules->holds_events()) holders.push_back({rules, known.by_name.at(rules->name())});
-    if (!wanted(rules->interests(), storage::expiring_type)) continue;
-    run_read_models.push_back(projection_runners.at(rules->name()));
-    if (rules->per_shard()) continue;
-    global_run_read_models.push_back(run_read_models.back());
+    if (rules->per_shard() && wanted(rules->interests(), storage::expiring_type))
+      run_read_models.push_back(projection_runners.at(rules->name()));
   }
   for (const auto& [name, runner] : projection_runners) read_models.push_back(runner);
   const auto run_type = types.find(storage::expiring_type);
-  followers.push_back(system.spawn<retention_runner>(
-      retention_runner::environment{store,
-                                    log,
-                                    time,
-                                    mailer.shards,
-                                    recoverers.back(),
-                                    options.handlers,
-                                    links ? &links->features() : nullptr,
-                                    options.notes,
-                                    options.retention,
-                                    erasable,
-                                    ways,
-                                    std::move(holders),
-                                    std::move(read_models),
-                                    options.bounds,
-                                    run_type == types.end() ? nullptr : run_type->second.get(),
-                                    std::move(run_read_models),
-                                    [this] { return !options.supervisor || options.supervisor->allows_deletion(); },
-                                    &upcast_log,
-                                    calls.get(),
-                                    std::move(global_run_read_models)}));
+  followers.push_back(system.spawn<retention_runner>(retention_runner::environment{
+      store, log, time, mailer.shards, recoverers.back(), options.handlers, links ? &links->features() : nullptr,
+      options.notes, options.retention, erasable, ways, std::move(holders), std::move(read_models), options.bounds,
+      run_type == types.end() ? nullptr : run_type->second.get(), std::move(run_read_models),
+      [this] { return !options.supervisor || options.supervisor->allows_deletion(); }, &upcast_log, calls.get()}));
   recoverers.push_back(system.spawn<recovery_actor>(store, log, options.bounds));
   thin_history_later(recoverers.back(), std::min(thinning_rest(options.retention), first_thinning_delay), {});
   follow_runners runners;

@@ -85,8 +85,7 @@ void retention_runner::begin_holds() {
     for (auto& one : places_) {
       const auto lock = around_.log.integrity().lock_files(one.shard);
       if (!is_held_[one.shard.value])
-        one.has_entities =
-            one.does == task::erasure || (one.does == task::run_rows && !around_.global_run_read_models.empty());
+        one.has_entities = one.does == task::erasure;
       else if (!holds(one.shard))
         continue;
       else if (one.does == task::keys)
@@ -151,7 +150,7 @@ void retention_runner::begin_place() {
   if (at_ == places_.size()) return end_round();
   auto& current = places_[at_];
   erasure_.reset();
-  if (!is_held_[current.shard.value]) return begin_remote_place();
+  if (!is_held_[current.shard.value]) return begin_remote_erasure();
   if (current.does != task::rule && current.does != task::erasure) return begin_expiry();
   if (current.does == task::erasure) {
     if (around_.features && !around_.features->speaks(feature::deletion)) return end_round();
@@ -261,8 +260,6 @@ void retention_runner::drop() {
 }
 
 void retention_runner::end_round() {
-  if (std::exchange(has_missed_runs_, false))
-    for (const auto& runner : around_.global_run_read_models) caf::anon_send(runner, rebuild_projection{});
   unclaimed_bytes_ += dropped_bytes_;
   if (dropped_bytes_ > 0)
     around_.notes(

@@ -31,7 +31,7 @@ class shard;
 ///
 /// Deleted entities are one more place in each shard. A round that has erased some ends by rewriting the store's files.
 /// Idempotency keys and finished saga runs have places of their own (expiry/retention_runner_expiry.cpp).
-/// Most places are skipped in a shard that the node does not hold (expiry/retention_runner_remote.cpp).
+/// A shard that the node does not hold has only the place of deleted entities (expiry/retention_runner_remote.cpp).
 ///
 /// What touches the disk runs on `background`, an actor that takes
 /// background_work. Runs on CAF's scheduler; takes run_action.
@@ -58,12 +58,10 @@ class retention_runner final : public mailed_actor {
     std::vector<caf::actor> read_models;  ///< their runners
     const limits& bounds;
     const aggregate_type* run_type;           ///< that of saga runs; null if the node has none
-    std::vector<caf::actor> run_read_models;  ///< the runners of those that follow it
+    std::vector<caf::actor> run_read_models;  ///< the runners of the per-shard ones that follow it
     std::function<bool()> clock_allows_deletion = [] { return true; };
     event_log* subscribed_log = &log;  ///< as the handlers read it
     shard_calls* calls = nullptr;      ///< null if the node is alone
-    /// Those of `run_read_models` that have rows of all shards.
-    std::vector<caf::actor> global_run_read_models = {};
   };
 
   retention_runner(caf::actor_config& config, environment around);
@@ -73,7 +71,6 @@ class retention_runner final : public mailed_actor {
     around_.shards.clear();
     around_.read_models.clear();
     around_.run_read_models.clear();
-    around_.global_run_read_models.clear();
     following_.reset();
   }
 
@@ -99,7 +96,6 @@ class retention_runner final : public mailed_actor {
     retention_meter meter = {};
     task does = task::rule;
     std::deque<horizon_record> horizons = {};
-    std::deque<expired_runs_page> next_dropped = {};  ///< in a shard of other nodes: the runs that they will drop next
   };
 
   void rest();
@@ -143,8 +139,6 @@ class retention_runner final : public mailed_actor {
   void fetch_runs(const std::set<entity_key>& runs);
   /// Has the read models remove the pass's runs. Runs `then` here, unless that failed.
   void remove_run_rows(std::function<void()> then);
-  void remove_run_rows(const std::vector<expired_run>& runs, const std::vector<caf::actor>& read_models,
-                       std::function<void()> then);
 
   void watch_departures();
   /// At the start of a round. Forgets what is cached of the shards that have come or gone.
@@ -153,14 +147,9 @@ class retention_runner final : public mailed_actor {
   [[nodiscard]] bool holds(storage::shard_id shard) const;
   [[nodiscard]] bool is_erasure_due();
   void gather_remote_lag();
-  void begin_remote_place();
+  void begin_remote_erasure();
   void find_remote_deletions(storage::event_offset after, bool has_deletions);
   void finish_remote_deletions();
-  void list_remote_runs(storage::log_index removed);
-  void follow_remote_drops();
-  /// A handler that runs `then` here. After a failure, the next place begins.
-  template <class Response>
-  std::function<void(result<Response>)> on_response(std::function<void(const Response&)> then);
 
   environment around_;
   std::vector<log_follower> followers_;  ///< the handlers, then this round's holds
@@ -193,7 +182,6 @@ class retention_runner final : public mailed_actor {
   subscription_lag remote_lag_;
   /// Of this round: shards with deleted entities that are due, and the offsets up to which they were searched.
   std::vector<std::pair<storage::shard_id, storage::event_offset>> remote_deletions_;
-  bool has_missed_runs_ = false;  ///< in this round
 };
 
 }  // namespace bv::runtime

@@ -35,16 +35,6 @@ result<void> visit_last_records(storage::derived_store& derived, storage::shard_
 
 }  // namespace
 
-result<std::vector<expired_run>> runs_ending_in(storage::derived_store& derived, storage::shard_id shard,
-                                                std::span<const storage::log_entry> batches) {
-  std::vector<expired_run> runs;
-  BV_TRY(visit_last_records(derived, shard, batches, [&](entity_key run, timestamp at) -> result<void> {
-    runs.push_back({std::move(run), at});
-    return {};
-  }));
-  return runs;
-}
-
 expiry_pass::expiry_pass(environment around, timestamp now, duration way_back)
     : around_(around), now_(now), settled_until_(now - way_back), end_(around.store.derived->through(around.shard)) {}
 
@@ -119,8 +109,11 @@ result<retention_step> expiry_pass::list() {
   BV_ASSIGN(const auto horizon, storage::read_horizon(*around_.store.derived, around_.shard));
   BV_ASSIGN(page_, read_page(*around_.store.log, around_.shard, std::max(listed, dropped), std::min(horizon, end_)));
   dead_.clear();
-  BV_ASSIGN(const auto ended, runs_ending_in(*around_.store.derived, around_.shard, page_));
-  for (const auto& run : ended) dead_[run.key.text()].until = run.until;
+  const auto add_run = [this](const entity_key& run, timestamp at) -> result<void> {
+    dead_[run.text()].until = at;
+    return {};
+  };
+  BV_TRY(visit_last_records(*around_.store.derived, around_.shard, page_, add_run));
   return retention_step{.more = !page_.empty()};
 }
 

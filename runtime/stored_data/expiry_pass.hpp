@@ -21,10 +21,6 @@ struct horizon_record {
   timestamp written_at;
 };
 
-/// The runs whose newest record lies in one of the batches. A run with several records there is repeated.
-result<std::vector<expired_run>> runs_ending_in(storage::derived_store& derived, storage::shard_id shard,
-                                                std::span<const storage::log_entry> batches);
-
 /// Removes finished saga runs from one shard in one round of retention, a page at a time. Blocks on the disk.
 ///
 ///     the leader   look():                  keeps unfinished runs alive, then moves the horizon

@@ -3,9 +3,7 @@
 #include <algorithm>
 
 #include "base/schema/contract.hpp"
-#include "runtime/stored_data/expiry_pass.hpp"
 #include "runtime/stored_data/log_pages.hpp"
-#include "storage/expiry.hpp"
 
 namespace bv::runtime {
 namespace {
@@ -17,20 +15,6 @@ result<subscription_lag> report_lag(const replica_reports::environment& env, sto
     BV_TRY(add_subscription_lag(lag, *env.store.log, env.subscribed_log, *handler, shard, searched));
   }
   return lag;
-}
-
-result<expired_runs_page> report_expired_runs(storage::store& store, storage::shard_id shard,
-                                              storage::log_index after) {
-  BV_ASSIGN(const auto cursor, store.log->read_cursor(dropped_cursor(storage::expiring_type), shard));
-  BV_ASSIGN(const auto horizon, storage::read_horizon(*store.derived, shard));
-  const storage::log_index dropped{cursor.value};
-  expired_runs_page report{dropped, std::max(after, dropped), false, {}};
-  BV_ASSIGN(const auto page, read_page(*store.log, shard, report.through, horizon));
-  BV_ASSIGN(report.runs, runs_ending_in(*store.derived, shard, page));
-  if (!store.log->bounds(shard).sound) return failure(shard_unavailable(shard));
-  report.through = page.empty() ? std::max(report.through, horizon) : page.back().index;
-  report.more = report.through < horizon;
-  return report;
 }
 
 result<deletions_page> report_deletions(const replica_reports::environment& env, storage::shard_id shard,
@@ -74,10 +58,6 @@ result<void> add_subscription_lag(subscription_lag& lag, storage::journal& journ
 replica_reports::replica_reports(const environment& env, shard_calls* calls)
     : lag(env.log, calls, "retention/lag",
           [env](storage::shard_id shard, const std::tuple<>&) { return report_lag(env, shard); }),
-      expired_runs(env.log, calls, "retention/expired_runs",
-                   [&store = env.store](storage::shard_id shard, storage::log_index after) {
-                     return report_expired_runs(store, shard, after);
-                   }),
       deletions(env.log, calls, "retention/deletions", [env](storage::shard_id shard, const auto& request) {
         return report_deletions(env, shard, std::get<0>(request), std::get<1>(request));
       }) {}

@@ -5,7 +5,6 @@
 #include <span>
 #include <string>
 #include <tuple>
-#include <vector>
 
 #include "runtime/log/retention.hpp"
 #include "runtime/log/subscription.hpp"
@@ -29,22 +28,12 @@ result<void> add_subscription_lag(subscription_lag& lag, storage::journal& journ
                                   const event_handler& handler, storage::shard_id shard,
                                   storage::event_offset& searched);
 
-/// The runs whose newest record lies in one page of a shard's log before its horizon.
-struct expired_runs_page {
-  storage::log_index dropped;  ///< the replica no longer knows the runs up to here
-  storage::log_index through;
-  bool more = false;
-  std::vector<expired_run> runs;
-};
-
 struct deletions_page {
   storage::event_offset through;
   bool has_deletions = false, more = false;
 };
 
 inline auto call_fields(subscription_lag& lag) { return std::tie(lag.is_known, lag.oldest, lag.laggard); }
-inline auto call_fields(expired_run& run) { return std::tie(run.key, run.until); }
-inline auto call_fields(expired_runs_page& page) { return std::tie(page.dropped, page.through, page.more, page.runs); }
 inline auto call_fields(deletions_page& page) { return std::tie(page.through, page.has_deletions, page.more); }
 
 /// What retention must know of a shard that the node does not hold.
@@ -61,8 +50,6 @@ struct replica_reports {
 
   /// Of all subscriptions.
   shard_read<std::tuple<>, subscription_lag> lag;
-  /// After a batch.
-  shard_read<storage::log_index, expired_runs_page> expired_runs;
   /// Looks for deleting events after an offset, up to the first one that is later than a moment.
   shard_read<std::tuple<storage::event_offset, timestamp>, deletions_page> deletions;
 };

@@ -148,11 +148,8 @@ void retention_runner::drop_runs() {
 }
 
 void retention_runner::remove_run_rows(std::function<void()> then) {
-  remove_run_rows(expiry_->runs(), around_.run_read_models, std::move(then));
-}
-
-void retention_runner::remove_run_rows(const std::vector<expired_run>& runs, const std::vector<caf::actor>& read_models,
-                                       std::function<void()> then) {
+  const auto runs = expiry_->runs();
+  const auto& read_models = around_.run_read_models;
   if (runs.empty() || read_models.empty()) return then();
   const auto finish = [this,
                        pending = std::make_shared<std::function<void()>>(std::move(then))](const result<void>& done) {

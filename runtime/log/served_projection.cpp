@@ -76,11 +76,6 @@ void served_projection::expect(bytes_view key) const {
   if (const auto rows = source()) rows->expect(bytes(key));
 }
 
-std::uint32_t served_projection::revision() const {
-  const std::lock_guard lock(mutex_);
-  return progress_.revision;
-}
-
 projection_status served_projection::status() const {
   const auto behind = positions_->events_behind(log_);
   std::lock_guard lock(mutex_);

@@ -43,7 +43,6 @@ class served_projection final : public projection_view {
     /// The table is open, and the log is its only source.
     bool follows_log = false;
     bool per_shard = false;
-    std::uint32_t revision = 0;  ///< that has computed the served table
   };
 
   using catch_up = std::function<void(const std::function<void(result<void>)>& done)>;
@@ -65,7 +64,6 @@ class served_projection final : public projection_view {
   void when_level(const std::function<void(result<void>)>& done) const;
   /// Null unless the table is tagged.
   [[nodiscard]] std::shared_ptr<const row_source> source() const;
-  [[nodiscard]] std::uint32_t revision() const;
 
   /// As gateway::when_current(), for some read models of this one's node.
   void when_current(read_model_list models, std::function<void(result<void>)> done) const {

@@ -393,8 +393,7 @@ void projection_runner::publish() {
                     .stopped_at = stopped_at_,
                     .order = rules_->order(),
                     .follows_log = serving_ && pending_ == nullptr,
-                    .per_shard = shards_.layout().has_value(),
-                    .revision = served_revision_});
+                    .per_shard = shards_.layout().has_value()});
 }
 
 }  // namespace bv::runtime

@@ -150,9 +150,7 @@ result<void> gathered_view::check_valid() const {
   return *is_retired_ ? failure(rows_are_moving(env_.model)) : result<void>();
 }
 
-row_request gathered_view::request() const {
-  return {.model = env_.model, .size_bytes_max = row_response_bytes_max, .revision = env_.revision};
-}
+row_request gathered_view::request() const { return {.model = env_.model, .size_bytes_max = row_response_bytes_max}; }
 
 fetched_rows& gathered_view::results_of(remote_row_scope& scope) const {
   if (!scope.results)

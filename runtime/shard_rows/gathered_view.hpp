@@ -16,7 +16,6 @@ class gathered_view final : public row_source {
  public:
   struct environment {
     std::string model;
-    std::uint32_t revision = 0;
     per_shard_rows layout;
     const projection_view& served;  ///< what serves this object
     const event_log& log;

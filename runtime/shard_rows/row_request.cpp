@@ -118,7 +118,6 @@ bytes encode_row_request(const row_request& request, const shard_list& shards) {
   storage::put_prefixed(out, request.until);
   storage::put_varint(out, request.count);
   storage::put_varint(out, request.size_bytes_max);
-  storage::put_varint(out, request.revision);
   storage::put_varint(out, request.offsets.size());
   for (const auto offset : request.offsets) storage::put_varint(out, offset.value);
   for (const auto& [key, shard] : request.keys) {
@@ -141,7 +140,6 @@ result<row_request> decode_row_request(bytes_view message) {
   request.until = in.prefixed();
   request.count = in.varint();
   request.size_bytes_max = in.varint();
-  request.revision = static_cast<std::uint32_t>(in.varint());
   request.offsets.resize(std::min<std::uint64_t>(in.varint(), message.size()));
   for (auto& offset : request.offsets) offset.value = in.varint();
   while (in.ok && !in.rest.empty()) {

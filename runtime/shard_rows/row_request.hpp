@@ -34,7 +34,6 @@ struct row_request {
   /// Rows that the reader expects to use of all shards together. A replica returns a little more than its share.
   std::uint64_t count = 0;
   std::uint64_t size_bytes_max = 0;  ///< of a response, which has at least one row
-  std::uint32_t revision = 0;        ///< of the reader's code
   /// By shard: the rows must include the events up to here. Empty for a stale read.
   std::vector<storage::event_offset> offsets = {};
 

@@ -62,8 +62,9 @@ class row_reading {
                          1000});
   }
 
+  /// The table's revision does not matter: during a rolling upgrade, no replica may have that of the reader. A table
+  /// that is being replaced is not updated, so it does not reach the offsets of a consistent read.
   result<void> choose_shards(storage::shard_id called) {
-    if (!request_.offsets.empty() && served_.revision() != request_.revision) return not_ready();
     bool has_all = true;
     for (std::uint16_t shard = 0; needs_all_shards() && shard < log_.shard_count(); ++shard)
       has_all = has_all && has_reached(shard);
@@ -119,8 +120,10 @@ class row_reading {
   /// Three standard deviations more than the shards' share, so that a second request is rare.
   [[nodiscard]] std::size_t count_max() const {
     if (request_.is_routed || tagged_ == nullptr) return request_.count;
-    const auto share = static_cast<double>(request_.count * response_.shards.size()) / log_.shard_count();
-    return std::min<std::size_t>(request_.count, static_cast<std::size_t>(share + 3 * std::sqrt(share)) + 2);
+    const auto fraction = static_cast<double>(response_.shards.size()) / log_.shard_count();
+    const auto share = static_cast<double>(request_.count) * fraction;
+    const auto deviation = std::sqrt(share * (1 - fraction));
+    return std::min<std::size_t>(request_.count, static_cast<std::size_t>(share + 3 * deviation) + 2);
   }
 
   result<void> read_range() {

@@ -45,8 +45,7 @@ void served_shards::serve(served_projection& served, const std::shared_ptr<stora
   if (shards != nullptr) {
     version_ = shards->version();
     view_ = std::make_shared<const gathered_view>(
-        gathered_view::environment{rules_.name(), rules_.revision(), layout_.value_or(per_shard_rows{}), served, log_,
-                                   calls_, members_},
+        gathered_view::environment{rules_.name(), layout_.value_or(per_shard_rows{}), served, log_, calls_, members_},
         table, shards->all(table_shards::state::ready), previous.get());
   }
   served.serve(table, view_);

@@ -157,6 +157,21 @@ class rows_test(unittest.TestCase):
             self.assertEqual((answer.status, answer.json.get("code")), (503, "shard_unavailable"), path)
         self.assertTrue(survivor.request("GET", "/api/catalog/products?consistency=stale").ok)
 
+    def test_all_nodes_answer_while_a_rolling_upgrade_changes_the_read_model(self) -> None:
+        cluster = Cluster(self.folder, shards=3, replicas=1, copies="replicas", settings=self.script(VIEWS))
+        self.addCleanup(cluster.close)
+        nodes = list(cluster.start().nodes.values())
+        for buyer in IDS:
+            fill_cart(nodes[0], buyer, "before")
+        self.assertEqual(nodes[0].stop(), 0)
+        self.script(VIEWS.replace('version = "integer"', 'version = "integer", note = "text"'))
+        cluster.revive("a")
+        eventually("the table is rebuilt", lambda: "by_time has been rebuilt" in nodes[0].log, 60)
+        for number, node in enumerate(nodes):
+            fill_cart(node, f"late{number}", "during")
+            carts = [row["cart"] for row in must(node, "GET", "/api/items").json["items"]]
+            self.assertCountEqual(carts, IDS + [f"late{earlier}" for earlier in range(number + 1)])
+
     def test_a_row_that_two_shards_write_stops_the_read_model_on_a_single_node(self) -> None:
         node = Node(self.folder / "node", self.script(ONE_ROW_FOR_ALL))
         self.addCleanup(node.close)

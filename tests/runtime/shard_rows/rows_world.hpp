@@ -75,7 +75,6 @@ class rows_world {
                                                is_tagged_ ? world_.rules.per_shard() : std::nullopt})
                   .value();
       shards_.serve(*served, track->table(), track->shards());
-      served->publish({.failed = {}, .revision = 1});
     }
     runtime::projection_track::outcome step() {
       auto outcome = track->advance(runtime::end_of_time, 1024).value();

@@ -16,6 +16,7 @@ inline std::string read_models_json(std::span<const runtime::projection_status> 
     const auto* const running = status.rebuilding ? "rebuilding" : "running";
     out.open('{').text("name", status.name).text("state", status.failed.empty() ? running : "stopped");
     out.text("order", status.order == runtime::event_order::causal ? "causal" : "entity")
+        .text("placement", status.per_shard ? "per-shard" : "global")
         .number("lag", status.events_behind);
     if (!status.failed.empty()) out.text("error", status.failed);
     if (const auto& event = status.stopped_at) {

@@ -109,6 +109,8 @@ class read_models_test(unittest.TestCase):
         listed = read_models(nodes[1])
         self.assertEqual(listed.returncode, 1, listed.stderr)
         self.assertIn("default/dock/d1", listed.stdout)
+        self.assertRegex(listed.stdout, r"(?m)^places +stopped +causal +global +\d+$")
+        self.assertRegex(listed.stdout, r"(?m)^saga_list +running +entity +per-shard +\d+$")
         suggested = listed.stdout.split("run: bv admin read-models ")[1].splitlines()[0].split()
         self.assertEqual(read_models(nodes[1], "retry", "places").returncode, 0)
         self.assertEqual(read_models(nodes[1], *suggested).returncode, 0)

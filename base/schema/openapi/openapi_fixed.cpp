@@ -165,6 +165,7 @@ std::string_view fixed_schemas() {
     "type": "object", "required": ["name", "state", "order", "lag"], "properties": {
       "name": {"type": "string"}, "state": {"type": "string", "enum": ["running", "rebuilding", "stopped"]},
       "order": {"type": "string", "enum": ["causal", "entity"]}, "lag": {"type": "integer"}, "error": {"type": "string"},
+      "placement": {"type": "string", "enum": ["global", "per-shard"]},
       "event": {"type": "object", "required": ["entity", "version", "shard", "offset"], "properties": {
         "entity": {"type": "string"}, "version": {"type": "integer"}, "shard": {"type": "integer"}, "offset": {"type": "integer"}}}}}}}},
   "Cluster": {

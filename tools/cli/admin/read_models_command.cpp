@@ -15,10 +15,13 @@ void print_read_models(const boost::json::array& read_models) {
     const auto& value = object.at(key);
     return value.is_string() ? std::string(value.as_string()) : boost::json::serialize(value);
   };
-  constexpr const char* row = "{:<24} {:<11} {:<7} {}\n";
-  fmt::print(row, "NAME", "STATE", "ORDER", "LAG");
+  constexpr const char* row = "{:<24} {:<11} {:<7} {:<10} {}\n";
+  fmt::print(row, "NAME", "STATE", "ORDER", "PLACEMENT", "LAG");
   for (const auto& status : read_models) {
-    fmt::print(row, field(status, "name"), field(status, "state"), field(status, "order"), field(status, "lag"));
+    // A node of an earlier version has only global read models.
+    const auto placement = status.as_object().contains("placement") ? field(status, "placement") : "global";
+    fmt::print(row, field(status, "name"), field(status, "state"), field(status, "order"), placement,
+               field(status, "lag"));
     if (status.as_object().contains("error")) fmt::print("  error: {}\n", field(status, "error"));
     if (const auto* const event = status.as_object().if_contains("event"))
       fmt::print(

@@ -20,12 +20,11 @@ namespace bv {
 struct query_caller {
   std::string principal = {};
   timestamp now = {};
-  std::vector<std::string> scopes = {};   ///< compared exactly
-  std::string roles = {};                 ///< separated by spaces
-  const runtime::facts* known = nullptr;  ///< the other read models, for `table::lookup`
+  std::vector<std::string> scopes = {};  ///< compared exactly
+  std::string roles = {};                ///< separated by spaces
 };
 
-/// It has one tenant, no signals and no encryption.
+/// It has one tenant, no signals, no encryption and no other read models to `lookup`.
 class memory_view {
  public:
   explicit memory_view(domain_view definition);

@@ -86,7 +86,6 @@ result<bytes> memory_view::ask_encoded(const schema::query_contract& contract, b
   request.principal = caller.principal;
   request.now = caller.now;
   request.roles = caller.roles;
-  request.known = caller.known;
   request.grants = [&](std::string_view scope) { return std::ranges::count(caller.scopes, scope) > 0; };
   return (*handler)->answer(parameters, request, entity_key::default_tenant);
 }

@@ -1,5 +1,5 @@
-# A user's report of a message. Only staff can read it. It holds no copy of the message: the read model keeps that
-# while the report is open.
+# A user's report of a message. Only staff can read it. The read model keeps a copy of the message while the report is
+# open.
 @0xd12fa793d7944b6b;
 
 using Cxx = import "/capnp/c++.capnp";
@@ -56,6 +56,8 @@ struct Submitted {
   reporter @2 :Text;
   reason @3 :ChatReportReason;
   note @4 :Text $Bv.personal;
+  # The message's picture, encrypted as in the room's event. A node without the room's shard has no other source for it.
+  picture @5 :Text $Bv.internal;
 }
 struct Closed { by @0 :Text; }
 

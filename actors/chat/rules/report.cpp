@@ -6,6 +6,7 @@
 #include <bitvelocity/aggregate.hpp>
 #include <cstddef>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "actors/chat/rules/lookups.hpp"
@@ -19,6 +20,14 @@ constexpr std::size_t open_reports_per_user_max = 50;
 bool caller_can_read(const context& ctx, const std::string& room_id) {
   return lookup_member(ctx, room_id, ctx.principal) ||
          lookup<stored::marker_row>(ctx, view_name, keys::directory(room_id));
+}
+
+/// Empty if the message has none.
+result<std::string> picture_of(const context& ctx, const std::string& room_id, const stored::message_row& message) {
+  if (!message.has_picture) return std::string();
+  auto picture = lookup<stored::picture_row>(ctx, pictures_view_name, keys::picture(room_id, message.id));
+  if (picture && !picture->content.empty()) return std::move(picture->content);
+  return unknown("message_unknown", "the message's picture is not available yet; retry shortly");
 }
 
 }  // namespace
@@ -37,7 +46,9 @@ decision<event> decide(const state&, const submit& cmd, const context& ctx) {
   if (std::ranges::any_of(open, is_same)) return rejected("already_reported", "you have already reported this message");
   if (open.size() >= open_reports_per_user_max)
     return rejected("too_many_reports", "you have 50 open reports; wait until staff have reviewed some");
-  return std::vector<event>{submitted{cmd.room, cmd.message_id, std::string(ctx.principal), cmd.reason, cmd.note}};
+  BV_ASSIGN(auto picture, picture_of(ctx, cmd.room, *message));
+  return std::vector<event>{
+      submitted{cmd.room, cmd.message_id, std::string(ctx.principal), cmd.reason, cmd.note, std::move(picture)}};
 }
 
 decision<event> decide(const state& current, const close&, const context& ctx) {

@@ -83,7 +83,7 @@ class chat_world final : private runtime::facts {
     return ask<queries::bv_chat_my_rooms>(queries::list_bv_chat_rooms{}, user_id).items;
   }
   result<queries::bv_chat_picture> reported_picture(const std::string& report_id) const {
-    return pictures.ask<queries::bv_chat_picture>(queries::get_bv_chat_report_picture{report_id}, {.known = this});
+    return model.ask<queries::bv_chat_picture>(queries::get_bv_chat_report_picture{report_id});
   }
   std::size_t state_size_bytes() const { return room_type_->encode(*entities_.at("default/bv_room/tea").state).size(); }
 
@@ -117,8 +117,8 @@ class chat_world final : private runtime::facts {
   }
 
   std::optional<bytes> find(std::string_view name, std::string_view key) const override {
-    if (name != view_name && name != blocks::view_name) return std::nullopt;
-    const auto contents = (name == view_name ? model : block_rows).contents();
+    if (name != view_name && name != pictures_view_name && name != blocks::view_name) return std::nullopt;
+    const auto contents = (name == view_name ? model : name == pictures_view_name ? pictures : block_rows).contents();
     const auto row = contents.find<encoded_row>(key.substr(key.find('/') + 1)).value();
     return row ? std::optional(row->value) : std::nullopt;
   }

@@ -25,11 +25,20 @@ TEST_CASE("reports: the message stays as it was reported until staff close the r
   CHECK(item.room_name == "");
   CHECK(world.reported_picture("r1").value().media_type == "image/png");
   CHECK_FALSE(world.pictures.ask<queries::bv_chat_picture>(queries::get_bv_chat_picture{"tea", "m1"}).has_value());
+  CHECK(world.pictures.contents().find<stored::picture_row>(keys::picture("tea", "m1")).value().value().content == "");
 
   CHECK(world.send_report("sam", "r2", report::close{}) == "report_unknown");
   CHECK(world.send_report("sam", "r1", report::close{}) == "ok");
   CHECK(open_reports(world).empty());
   CHECK(world.reported_picture("r1").error().code == "picture_unknown");
+}
+
+TEST_CASE("reports: a message is not reported without its picture") {
+  chat_world world;
+  world.open_room();
+  world.must("ada", room::post{"m1", "threat", "", {}, room::picture_upload{png_base64, {"alt"}}});
+  world.pictures = memory_view(make_pictures_view());
+  CHECK(world.send_report("bob", "r1", report::submit{"tea", "m1"}) == "message_unknown");
 }
 
 TEST_CASE("reports: only a reader of the room can report, once for each message and 50 at a time") {

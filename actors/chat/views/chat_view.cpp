@@ -126,7 +126,8 @@ domain_view make_chat_view() {
       .query<queries::list_bans>()
       .query<queries::find_users>()
       .query<queries::get_presence>()
-      .query<queries::list_reports>();
+      .query<queries::list_reports>()
+      .query<queries::get_report_picture>();
 }
 
 }  // namespace bv::chat

@@ -11,7 +11,7 @@
 
 namespace bv::chat {
 
-inline constexpr std::string_view view_name = "bv_chat";
+inline constexpr std::string_view view_name = "bv_chat", pictures_view_name = "bv_chat_pictures";
 inline constexpr std::uint32_t view_revision = 3;
 inline constexpr std::string_view direct_room_prefix = "dm-";
 
@@ -63,6 +63,10 @@ inline std::string reports() { return join_key({"q", ""}); }
 inline std::string report(std::string_view time, std::string_view id) { return join_key({"q", time, id}); }
 /// A report_index_row.
 inline std::string report_index(std::string_view id) { return join_key({"j", id}); }
+/// A picture_row for each open report of a message with a picture.
+inline std::string report_picture(std::string_view id) { return join_key({"k", id}); }
+/// A picture_row, in the read model of pictures.
+inline std::string picture(std::string_view room_id, std::string_view id) { return join_key({room_id, id}); }
 /// An open_reports_row.
 inline std::string open_reports(std::string_view reporter) { return join_key({"o", reporter}); }
 

@@ -28,6 +28,9 @@ result<std::optional<stored::message_row>> find_message(const table& db, std::st
 result<std::vector<bv_chat_reaction>> reactions_to(const table& db, std::string_view room_id,
                                                    const stored::message_row& message);
 
+// pictures.cpp
+result<bv_chat_picture> get_report_picture(const get_bv_chat_report_picture& query, const table& db);
+
 // reports.cpp
 result<bv_chat_reports_page> list_reports(const list_bv_chat_reports& query, const table& db);
 

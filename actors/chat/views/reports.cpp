@@ -53,10 +53,12 @@ result<queries::bv_chat_open_report> present_report(const table& db, const repor
 }  // namespace
 
 result<void> on_report_submitted(rows& db, const happened<report::submitted>& fact) {
-  const auto& evt = fact.event;
+  auto evt = fact.event;
+  const stored::picture_row picture{std::exchange(evt.picture, {})};
   const std::string id(fact.id);
   BV_ASSIGN(auto message, load_message(db, evt.room, evt.message_id));
   message.reactions.clear();
+  if (message.has_picture) db.put(keys::report_picture(id), picture);
   db.put(keys::report(sortable(fact.at), id), report_row{id, evt, fact.at, std::move(message)});
   db.put(keys::report_index(id), stored::report_index_row{fact.at});
   return db.update<open_reports_row>(keys::open_reports(evt.reporter), [&](open_reports_row& open) {
@@ -70,6 +72,7 @@ result<void> on_report_closed(rows& db, const happened<report::closed>& fact) {
   BV_ASSIGN(const auto row, db.get<report_row>(key));
   db.remove(key);
   db.remove(keys::report_index(fact.id));
+  db.remove(keys::report_picture(fact.id));
   return db.update<open_reports_row>(keys::open_reports(row.report.reporter), [&](open_reports_row& open) {
     std::erase_if(open.reports, [&](const auto& listed) { return listed.id == fact.id; });
   });

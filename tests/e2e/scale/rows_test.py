@@ -140,6 +140,14 @@ class rows_test(unittest.TestCase):
             refused = nodes[0].request("POST", "/api/orders", {"orderId": order}, user=f"late{number}")
             self.assertEqual(refused.json.get("code"), "order_exists", refused.body)
 
+        # So does the shard of a report lack the picture.
+        for room, node in zip(IDS, nodes):
+            must(node, "POST", f"{CHAT}/reports", {"room": room, "messageId": "m", "reason": "spam"}, "ada")
+            must(node, "DELETE", f"{CHAT}/rooms/{room}/messages/m")
+        reports = must(nodes[0], "GET", f"{CHAT}/moderation/reports").json["items"]
+        for item, node in zip(reports, nodes, strict=True):
+            self.assertEqual(must(node, "GET", f"{CHAT}/moderation/reports/{item['id']}/picture").body, base64.b64decode(PNG))
+
         for number, node in enumerate(nodes):
             fill_cart(nodes[number - 1], f"own{number}", "own")
             self.assertEqual(must(node, "GET", "/api/items?limit=1").json["items"][0]["cart"], f"own{number}")

@@ -1,10 +1,12 @@
 #include "actors/shop/commerce/contracts/orders_by_customer.hpp"
 
 #include "actors/shop/commerce/commerce.hpp"
+#include "actors/shop/commerce/contracts/invoice_book.hpp"
 #include "actors/shop/commerce/contracts/order.hpp"
 #include "actors/shop/commerce/views/orders_by_customer.hpp"
 #include "actors/shop/commerce/views/queries.hpp"
 #include "include/bitvelocity/testing.hpp"
+#include "runtime/common/calendar.hpp"
 #include "tests/runtime/common/read_model.hpp"
 
 namespace bv::commerce::orders_by_customer {
@@ -83,6 +85,26 @@ TEST_CASE("orders by customer: page by page, with what an overview needs") {
   CHECK_FALSE(second->next_cursor.has_value());
   // A cursor is a place, not a key: in another's list it shows nothing of the first.
   CHECK(model.mine({3, first->next_cursor}, "bob")->items.empty());
+}
+
+TEST_CASE("orders by customer: an index entry is left out if the replica that has its row is behind") {
+  orders model;
+  const particulars billed{.bill = {.lines = {{.sku = "MUG-1", .total_minor = 25'00}}, .total = {25'00, "USD"}}};
+  for (const std::string id : {"o-1", "o-2", "o-3"})
+    model.happen(id, order::placed{id, "alice", {}, {25'00, "USD"}, "pay", start, {}, {}, billed});
+  model.see<invoice_book::contract>("invoice_book", "main", invoice_book::issued{0, 0, {{"I-1", "o-3", "", start}}});
+  const auto day = common::day_text(common::day_of(start, "UTC"));
+  const auto line_count = [&](const runtime::query_handler& handler, const auto& query) {
+    return std::ranges::count(ask<desk::csv_file>(handler, query).value().content, '\n') - 1;
+  };
+  REQUIRE(line_count(*make_invoices_as_csv(model.rows), desk::invoices_as_csv{day, day}) == 1);
+
+  model.rows->remove(row_key(order_table::row, {"default", "o-2"}));
+  model.rows->remove(row_key(order_table::documents, {"default", "o-3"}));
+  CHECK(model.my_ids("alice") == names{"o-1", "o-3"});
+  CHECK(model.all_ids(status::unplaced) == names{"o-1", "o-3"});
+  CHECK(line_count(*make_orders_as_csv(model.rows), desk::orders_as_csv{day, day}) == 2);
+  CHECK(line_count(*make_invoices_as_csv(model.rows), desk::invoices_as_csv{day, day}) == 0);
 }
 
 TEST_CASE("orders by customer: the status follows the order") {

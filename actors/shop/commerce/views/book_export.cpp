@@ -43,6 +43,7 @@ result<desk::csv_file> export_orders(const desk::orders_as_csv& query, const run
     view.expect(common::key_buffer(order_table::documents, {tenant, entry.value}).view());
   for (const auto& entry : entries) {
     BV_ASSIGN(const auto sold, whole_order(view, tenant, entry.value));
+    if (sold.id.empty()) continue;  // another replica, which was ahead, has returned the index entry
     BV_ASSIGN(const auto papers,
               row_or_empty<desk::documents>(view, row_key(order_table::documents, {tenant, sold.id})));
     std::vector<std::string> cells{sold.id, sold.number, common::day_text(common::day_of(sold.placed_at, days.zone)),
@@ -97,8 +98,8 @@ result<desk::csv_file> export_invoices(const desk::invoices_as_csv& query, const
     BV_ASSIGN(const auto papers,
               row_or_empty<desk::documents>(view, row_key(order_table::documents, {tenant, paper.order_id})));
     const auto* const refund = sold.refunds.find(paper.refund_id);
-    // The read model can see a number a moment before it sees the order's event.
-    if (!sold.particulars || (!refund && !paper.refund_id.empty())) continue;
+    // A number can be listed a moment before the order's event, and by one replica before another has the documents.
+    if (!sold.particulars || papers.all.empty() || (!refund && !paper.refund_id.empty())) continue;
     const auto printed = common::day_of(paper.issued_at, std::string(document_time_zone(sold)));
     if (printed < days.first || printed > days.last) continue;
     const auto& whole = sold.particulars->bill;

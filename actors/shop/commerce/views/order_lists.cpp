@@ -113,6 +113,7 @@ class order_search {
 
   [[nodiscard]] result<std::optional<row>> fetch(std::string_view id) const {
     BV_ASSIGN(auto one, row_or_empty<row>(view_, row_key(order_table::row, {tenant_, id})));
+    if (one.id.empty()) return std::nullopt;  // another replica, which was ahead, has returned the index entry
     const auto country = query_.country.value_or("");
     if ((query_.status != order::status::unplaced && one.status != query_.status) ||
         (query_.request != order::request::none && one.request != query_.request) ||
@@ -177,8 +178,8 @@ result<order_page> answer_my_orders(const my_orders& query, const runtime::askin
       page.next_cursor = common::to_cursor(order_table::customer, *after);
       break;
     }
-    BV_ASSIGN(page.items.emplace_back(),
-              row_or_empty<orders_by_customer::order_row>(view, row_key(order_table::row, {tenant, id})));
+    BV_ASSIGN(auto row, common::row_at<orders_by_customer::order_row>(view, row_key(order_table::row, {tenant, id})));
+    if (row) page.items.push_back(*std::move(row));
     after = place;
   }
   return page;

@@ -33,6 +33,11 @@ void when_saga_ends(runtime::gateway& entities, runtime::view_request saga, std:
   saga.when_finished = true;
   saga.without_state = true;
   entities.view(saga, [&entities, saga, done = std::move(done)](const result<runtime::entity_view>& seen) mutable {
+    // This node has led the saga's shard. Another node that loses the leadership is handled by request_forwarder.
+    if (!seen && seen.error().code == "leadership_lost") {
+      --saga.at_least;
+      return when_saga_ends(entities, std::move(saga), std::move(done));
+    }
     if (!seen || seen->version < saga.at_least) return done(false);
     const auto phase = seen->phase ? *seen->phase : phase_of_saga(seen->state);
     if (phase != process_phase::under_way) return done(phase == process_phase::ended);

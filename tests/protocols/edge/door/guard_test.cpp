@@ -43,12 +43,14 @@ class behind final : public runtime::gateway {
   void view(runtime::view_request request, runtime::view_handler answer) override {
     looked_at.push_back(request);
     if (before_look) before_look(request);
+    if (const auto failed = std::exchange(view_failure, {})) return answer(failure(*failed));
     answer(seen(request.entity));
   }
   runtime::entity_view seen(const entity_key& entity) { return states[std::string(entity.type_and_id())]; }
 
   std::optional<runtime::command_request> last;
   std::optional<error> refusal;
+  std::optional<error> view_failure;  ///< of the next view
   std::vector<runtime::view_request> looked_at;
   std::map<std::string, runtime::entity_view> states;
   std::function<void()> before_next;  ///< command
@@ -361,6 +363,20 @@ TEST_CASE("guard: waiting for a saga asks only for the state that it shows") {
     CHECK(outcome->told.location == "/api/orders/o1");
     CHECK(std::ranges::count(door.node.looked_at, false, &runtime::view_request::without_state) == (ended ? 1 : 0));
   }
+}
+
+TEST_CASE("guard: waiting for a saga continues when this node loses the leadership of its shard") {
+  shop_door door;
+  door.node.states = {{"order/o1", {3, order::contract::encode(order::state{.customer = "ann"})}},
+                      {"saga/checkout-o1", {.version = 1, .state = {}, .phase = runtime::process_phase::ended}}};
+  door.node.before_next = [&] { door.node.view_failure = error{error_kind::timeout, "leadership_lost", ""}; };
+  std::optional<edge::ending> outcome;
+  door.guard.ask_and_wait(with(door.guard, "ann", {"*"}),
+                          {.entity = entity_key::trusted("default", "cart", "ann"),
+                           .command = cart::contract::encode(cart::command(cart::checkout{"o1"}))},
+                          std::chrono::seconds{5}, [&](const result<edge::ending>& end) { outcome = end.value(); });
+  CHECK_FALSE(door.node.view_failure.has_value());
+  CHECK(outcome.value().of != nullptr);
 }
 
 TEST_CASE("guard: a user's signal reaches a saga only as a command that an earlier release rejects") {

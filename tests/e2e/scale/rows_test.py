@@ -27,6 +27,11 @@ view("by_cart", {row = row, per_shard = "cart", on = added(function(meta) return
 view("by_time", {row = row, per_shard = true, on = added(function(meta) return {meta.at, meta.id} end), queries = {
   newest_items = {route = "/api/items", ask = function(query, rows) return rows:page({}, {descending = true}) end}}})
 """
+FAILING = """
+view("failing", {row = {cart = "text"}, per_shard = true,
+  on = {["cart.item_added"] = function(event, rows, meta) assert(meta.id ~= "poison") end},
+  queries = {list_failing = {route = "/api/failing", ask = function(query, rows) return rows:page({}) end}}})
+"""
 ONE_ROW_FOR_ALL = """
 view("last_cart", {row = {cart = "text"}, per_shard = true,
   on = {["cart.item_added"] = function(event, rows, meta) rows:put("last", {cart = meta.id}) end},
@@ -172,8 +177,8 @@ class rows_test(unittest.TestCase):
         for buyer in IDS:
             fill_cart(nodes[0], buyer, "before")
         self.assertEqual(nodes[0].stop(), 0)
-        self.script(VIEWS.replace('version = "integer"', 'version = "integer", note = "text"'))
-        cluster.revive("a")
+        self.script(VIEWS.replace('version = "integer"', 'version = "integer", note = "text"') + FAILING.replace("failing", "added"))
+        cluster.revive("a")  # it becomes ready although no other node has the new read model
         eventually("the table is rebuilt", lambda: "by_time has been rebuilt" in nodes[0].log, 60)
         for number, node in enumerate(nodes):
             fill_cart(node, f"late{number}", "during")

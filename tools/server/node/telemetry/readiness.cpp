@@ -62,10 +62,12 @@ bool readiness::caught_up(const runtime::projection_view& view) const {
   // The sum first: the status counts from a later one, so the view has seen at least what is computed here.
   const auto committed = committed_events(log_);
   const auto status = view.status();
+  // A key of the runtime is never read from other nodes, which may not have a new read model yet.
+  const bool is_open = view.get(bytes_view("\0", 1)).has_value();
   if (!status.failed.empty()) return true;  // it will not come further; /metrics and the log tell
-  if (!view.get("")) return false;          // no table is open yet
-  if (status.remote) return true;           // only its own queries depend on its handler
-  if (status.rebuilding) return true;       // the table of before serves meanwhile
+  if (!is_open) return false;
+  if (status.remote) return true;      // only its own queries depend on its handler
+  if (status.rebuilding) return true;  // the table of before serves meanwhile
   return committed - std::min(committed, status.events_behind) >= committed_before_;
 }
 

@@ -32,8 +32,9 @@ result<void> check_running(const projection_status& status) {
   return failure(error_kind::unavailable, "view_stopped",
                  "the read model '" + status.name + "' has stopped at the event at " +
                      to_text(status.stopped_at->position) +
-                     "; an operator can see the cause with `bv admin read-models`, and a query with consistency=stale "
-                     "returns the rows before that event");
+                     "; an operator can see the cause with `bv admin read-models`" +
+                     (status.per_shard ? " on a node that holds that shard" : "") +
+                     ", and a query with consistency=stale returns the rows before that event");
 }
 
 result<std::shared_ptr<storage::table>> served_projection::table(std::shared_ptr<const row_source>& source) const {

@@ -16,7 +16,8 @@ result<void> check_resumable(const std::vector<projection_status>& read_models, 
   if (found->failed.empty() || (skip && (!found->stopped_at || found->stopped_at->position != *skip)))
     return failure(error_kind::conflict, "view_not_stopped",
                    "the read model '" + name + "' is not stopped" + (skip ? " at " + to_text(*skip) : "") +
-                       " on this node; `bv admin read-models` shows its state");
+                       " on this node; `bv admin read-models` shows its state" +
+                       (found->per_shard ? ". It is per shard, so use a node that holds the event's shard" : ""));
   return {};
 }
 

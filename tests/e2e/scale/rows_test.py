@@ -185,6 +185,17 @@ class rows_test(unittest.TestCase):
             carts = [row["cart"] for row in must(node, "GET", "/api/items").json["items"]]
             self.assertCountEqual(carts, IDS + [f"late{earlier}" for earlier in range(number + 1)])
 
+    def test_the_errors_of_a_stopped_read_model_say_which_nodes_show_it(self) -> None:
+        cluster = Cluster(self.folder, shards=2, names=("a", "b"), replicas=1, copies="replicas", settings=self.script(FAILING))
+        self.addCleanup(cluster.close)
+        nodes = list(cluster.start().nodes.values())
+        fill_cart(nodes[0], "poison", "first")
+        for node in nodes:
+            eventually("it has stopped", lambda: "holds that shard" in node.request("GET", "/api/failing", user="boss").json.get("detail", ""))
+        [other] = [node for node in nodes if "stopped" not in states_of_read_models(node)]
+        refused = other.request("POST", "/api/cluster/read-models/failing/retry", user="boss")
+        self.assertIn("use a node that holds the event's shard", refused.json["detail"])
+
     def test_a_row_that_two_shards_write_stops_the_read_model_on_a_single_node(self) -> None:
         node = Node(self.folder / "node", self.script(ONE_ROW_FOR_ALL))
         self.addCleanup(node.close)

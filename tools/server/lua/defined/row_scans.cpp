@@ -93,7 +93,7 @@ bool push_row_if_wanted(lua_State* in, view_rows& rows, bytes_view stored) {
   ++rows.scanned_rows;
   rows.scanned_bytes += stored.size();
   lua.charge(in, stored.size());
-  push_json_text(in, stored, &rows.type);
+  push_json_text(in, stored, &rows.type, unknown_fields::omit);  // it may be of another revision
   if (lua_isnil(in, scan_options_index)) return true;
   lua_pushvalue(in, scan_options_index);
   lua_pushvalue(in, -2);

@@ -40,7 +40,7 @@ bytes key_given(lua_State* in, const view_rows& rows) { return prefix_given(in, 
 
 void push_row(lua_State* in, const view_rows& rows, std::string_view stored) {
   machine::of(in).charge(in, stored.size());
-  push_json_text(in, stored, &rows.type);
+  push_json_text(in, stored, &rows.type, unknown_fields::omit);  // it may be of another revision
 }
 
 int get_row(lua_State* in) {

@@ -109,13 +109,14 @@ void push_scalar(lua_State* in, const json::value& value, const schema::field* o
   push_text(in, text);
 }
 
-void push_any(lua_State* in, const json::value& value, const schema::struct_type* type, const schema::field* of) {
+void push_any(lua_State* in, const json::value& value, const schema::struct_type* type, const schema::field* of,
+              unknown_fields unknown) {
   luaL_checkstack(in, 8, nullptr);
   if (const auto* list = value.if_array()) {
     lua_createtable(in, static_cast<int>(std::min<std::size_t>(list->size(), 1 << 20)), 0);
     lua_Integer place = 0;
     for (const auto& one : *list) {
-      push_any(in, one, type, of);
+      push_any(in, one, type, of, unknown);
       lua_rawseti(in, -2, ++place);
     }
     return;
@@ -130,8 +131,9 @@ void push_any(lua_State* in, const json::value& value, const schema::struct_type
   lua_createtable(in, 0, static_cast<int>(object->size()));
   for (const auto& member : *object) {
     const auto* field = type ? type->find(member.key()) : nullptr;
+    if (type && !field && unknown == unknown_fields::omit) continue;
     push_text(in, member.key());
-    push_any(in, member.value(), field ? field->structure : nullptr, field);
+    push_any(in, member.value(), field ? field->structure : nullptr, field, unknown);
     lua_rawset(in, -3);
   }
   set_metatable(in, type);
@@ -360,16 +362,16 @@ struct printer {
 }  // namespace
 
 void push_json(lua_State* in, const json::value& value, const schema::struct_type* type) {
-  push_any(in, value, type, nullptr);
+  push_any(in, value, type, nullptr, unknown_fields::keep);
 }
 
-void push_json_text(lua_State* in, std::string_view text, const schema::struct_type* type) {
+void push_json_text(lua_State* in, std::string_view text, const schema::struct_type* type, unknown_fields unknown) {
   alignas(16) unsigned char scratch[4096];
   json::monotonic_resource memory(scratch, sizeof(scratch));
   boost::system::error_code problem;
   const auto value = json::parse({text.data(), text.size()}, problem, &memory, {.max_depth = 128});
   if (problem) raise(in, {error_kind::internal, "malformed_json", problem.message(), {}});
-  push_any(in, value, type, nullptr);
+  push_any(in, value, type, nullptr, unknown);
 }
 
 void append_object(std::string& out, lua_State* in, int index, const schema::struct_type& type) {

@@ -17,8 +17,10 @@ namespace bv::repl {
 
 /// Pushes `value`; objects of `type`, if there is one. Money and instants become values of their own (values.hpp).
 void push_json(lua_State* in, const boost::json::value& value, const schema::struct_type* type);
+enum class unknown_fields : bool { keep, omit };
 /// Pushes a message of that type. Raises what is wrong with it.
-void push_json_text(lua_State* in, std::string_view json, const schema::struct_type* type);
+void push_json_text(lua_State* in, std::string_view json, const schema::struct_type* type,
+                    unknown_fields unknown = unknown_fields::keep);
 
 /// Appends a table as the JSON object of `type`, for schema::message_draft, which
 /// then says what is wrong with it. Raises an error for what JSON can't say.

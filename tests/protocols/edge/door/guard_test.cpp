@@ -42,8 +42,8 @@ class behind final : public runtime::gateway {
   }
   void view(runtime::view_request request, runtime::view_handler answer) override {
     looked_at.push_back(request);
-    if (before_look) before_look(request);
     if (const auto failed = std::exchange(view_failure, {})) return answer(failure(*failed));
+    if (before_look) before_look(request);
     answer(seen(request.entity));
   }
   runtime::entity_view seen(const entity_key& entity) { return states[std::string(entity.type_and_id())]; }
@@ -342,6 +342,9 @@ TEST_CASE("guard: who waits is told what has come of a saga once it has ended, i
   for (int more_than_his_share = 0; more_than_his_share < 12; ++more_than_his_share)
     CHECK(shown({run::status::running, run::status::running, run::status::completed}) == "order");
   CHECK(shown({run::status::compensating, run::status::compensated}) == "order");
+  door.node.before_next = [&] { door.node.view_failure = error{error_kind::timeout, "leadership_lost", ""}; };
+  CHECK(shown({run::status::completed}) == "order");
+  CHECK_FALSE(door.node.view_failure.has_value());
   CHECK(shown({run::status::running}) == "/api/orders/o1");
   CHECK(shown({run::status::parked}) == "/api/orders/o1");
   CHECK(shown({run::status::completed}, "bob") == "/api/orders/o1");
@@ -363,20 +366,6 @@ TEST_CASE("guard: waiting for a saga asks only for the state that it shows") {
     CHECK(outcome->told.location == "/api/orders/o1");
     CHECK(std::ranges::count(door.node.looked_at, false, &runtime::view_request::without_state) == (ended ? 1 : 0));
   }
-}
-
-TEST_CASE("guard: waiting for a saga continues when this node loses the leadership of its shard") {
-  shop_door door;
-  door.node.states = {{"order/o1", {3, order::contract::encode(order::state{.customer = "ann"})}},
-                      {"saga/checkout-o1", {.version = 1, .state = {}, .phase = runtime::process_phase::ended}}};
-  door.node.before_next = [&] { door.node.view_failure = error{error_kind::timeout, "leadership_lost", ""}; };
-  std::optional<edge::ending> outcome;
-  door.guard.ask_and_wait(with(door.guard, "ann", {"*"}),
-                          {.entity = entity_key::trusted("default", "cart", "ann"),
-                           .command = cart::contract::encode(cart::command(cart::checkout{"o1"}))},
-                          std::chrono::seconds{5}, [&](const result<edge::ending>& end) { outcome = end.value(); });
-  CHECK_FALSE(door.node.view_failure.has_value());
-  CHECK(outcome.value().of != nullptr);
 }
 
 TEST_CASE("guard: a user's signal reaches a saga only as a command that an earlier release rejects") {

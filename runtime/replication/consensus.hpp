@@ -93,6 +93,8 @@ class consensus {
   /// The link with `who` is lost, or there again. If it leads, and is silent, it is given up after lost_leader_ms
   /// instead of the election timeout, by whom `place` is 0 for; by the others later, so that votes are not split.
   virtual void on_link(server_id who, bool up, std::uint32_t place) = 0;
+  /// The group has rested under its leader for that long, while consensus_world::now_ms() stood still.
+  virtual void on_woken(std::uint64_t rested_ms) = 0;
   /// The append with that ticket, and all before it, are on the disk.
   virtual void durable(std::uint64_t ticket) = 0;
 

@@ -65,6 +65,7 @@ void raft_group::wake(std::uint64_t silent_ms) {
   if (!rests()) return;
   const auto rested_ms = around_.host.now_ms() - *std::exchange(rests_since_ms_, std::nullopt);
   rested_ms_ += rested_ms - std::min(silent_ms, rested_ms);
+  consensus_->on_woken(rested_ms);
   around_.listener.on_woken();
 }
 

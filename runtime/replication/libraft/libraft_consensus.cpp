@@ -102,6 +102,7 @@ result<void> libraft_consensus::start(const start_point& from) {
 
 void libraft_consensus::tick() {
   if (configuration_unwritten()) return;
+  end_backoff_when_stable();
   give_up_lost_leader();
   if (raft_->state == RAFT_CANDIDATE && !raft_->candidate_state.in_pre_vote &&
       world_.now_ms() - raft_->election_timer_start >= raft_->candidate_state.randomized_election_timeout) {

@@ -39,6 +39,7 @@ class libraft_consensus final : public consensus {
   void tick() override;
   void receive(server_id from, const body& what, std::span<const entry_label> entries) override;
   void on_link(server_id who, bool up, std::uint32_t place) override;
+  void on_woken(std::uint64_t rested_ms) override { leader_rested_ms_ += rested_ms; }
   void durable(std::uint64_t ticket) override;
   result<void> append() override;
   result<void> add(server_id who) override;
@@ -80,6 +81,9 @@ class libraft_consensus final : public consensus {
   void settle();
   void lead();
   void give_up_lost_leader();
+  void back_off();
+  void end_backoff_when_stable();
+  void set_unsettled_terms(unsigned count);
   [[nodiscard]] bool doubts_leader() const;
   [[nodiscard]] bool complete_appends();
   [[nodiscard]] bool has_vote() const;
@@ -135,6 +139,10 @@ class libraft_consensus final : public consensus {
   std::map<server_id, std::uint64_t> lost_;  ///< whose links are, and the silence after which each is given up
   std::uint64_t last_leader_ = 0;            ///< libraft forgets it
   unsigned given_up_ = 0;                    ///< how often, since that leader was heard
+
+  // Of the election backoff.
+  unsigned unsettled_terms_ = 0;  ///< that have begun since a leader was last stable
+  std::uint64_t led_since_ms_ = 0, leader_rested_ms_ = 0;
 };
 
 }  // namespace bv::replication

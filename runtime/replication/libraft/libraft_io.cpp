@@ -54,6 +54,7 @@ void libraft_consensus::bind_io() {
   };
   io_->set_term = [](raft_io* io, raft_term term) {
     of(io).hard_ = {term_number{term}, 0};
+    of(io).back_off();
     if (!mutated("term-not-durable")) of(io).world_.save(of(io).hard_);
     return 0;
   };

@@ -3,6 +3,7 @@
 // covers: runtime/replication/libraft/libraft_lost_leader.cpp
 #include "runtime/replication/raft_group.hpp"
 
+// covers: runtime/replication/libraft/libraft_backoff.cpp
 #include <doctest/doctest.h>
 
 #include <algorithm>
@@ -356,6 +357,26 @@ TEST_CASE("group: while a conflict waits to be cut nothing more is taken") {
   CHECK(to.durable_last() == log_index{3});
   CHECK(open_entry(std::make_shared<const bytes>(to.durable_at(log_index{2})))->term == storage::term_number{3});
   sound(world);
+}
+
+TEST_CASE("group: elections back off until votes arrive in time, and the timeout returns to normal afterwards") {
+  for (std::uint64_t seed = 1; seed <= 10; ++seed) {
+    CAPTURE(seed);
+    const bool rests = seed % 2 == 0;
+    cluster world({.seed = seed, .group = quick_group(), .links = {.delay = {300ms, 400ms}}, .may_rest = rests});
+    world.found(3);
+    REQUIRE(world.await_leader(60s));
+    for (const auto& from : world.servers)
+      for (const auto& to : world.servers)
+        world.net.set_usual(std::to_string(from->id.value), std::to_string(to->id.value), {.delay = {1ms, 2ms}});
+    world.run_for(30s);
+    REQUIRE(world.leader());
+    world.leader()->crash();
+    for (const auto& server : world.servers)
+      if (server->up()) server->group->doubt_leader(0);
+    CHECK(world.await_leader(1s));
+    sound(world);
+  }
 }
 
 TEST_CASE("group: damaged entries are not taken") {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <fstream>
 
 #include "protocols/access/callers/account_guards.hpp"
 #include "protocols/access/callers/current_rights.hpp"
@@ -19,6 +20,7 @@
 #include "runtime/partial/deferred_reads.hpp"
 #include "runtime/shard_of.hpp"
 #include "runtime/upgrading.hpp"
+#include "storage/backup/files.hpp"
 
 namespace bv::access {
 namespace {
@@ -34,11 +36,11 @@ constexpr edge::shared_limit look_up_queue{"look_ups", "overloaded", "queued cre
 constexpr std::chrono::seconds sso_response_timeout{5};
 constexpr std::size_t sso_response_size_bytes_max = 1 << 20;
 constexpr duration between_gossip = 100ms, between_looks_at_keys = 1h, after_failed_look = 1s;
+constexpr const char* key_fingerprint_file = "/key-file-fingerprint";
 
-/// The fingerprint of the key file that the data belongs to; empty if there has been none. A node that does not hold
-/// the issuer's shard is not connected yet, and finds a wrong key file in look_after_keys().
-result<std::string> key_file_of(runtime::event_log& log) {
-  if (!log.holds(runtime::shard_of(issuer_entity(), log.shard_count()))) return "";
+/// The fingerprint of the key file that the data belongs to; empty if there has been none.
+result<std::string> key_file_of(runtime::event_log& log, const std::string& data_dir) {
+  if (!log.holds(runtime::shard_of(issuer_entity(), log.shard_count()))) return recorded_key_fingerprint(data_dir);
   BV_ASSIGN(const auto events, log.history(issuer_entity(), 0, issuer_events_at_once));
   for (const auto& one : events) {
     identity::issuer::event happened;
@@ -125,6 +127,12 @@ class checked_node::careful_gateway final : public runtime::gateway {
   std::atomic<bool> upgraded_;
 };
 
+std::string recorded_key_fingerprint(const std::string& data_dir) {
+  std::string fingerprint;
+  std::ifstream(data_dir + key_fingerprint_file) >> fingerprint;
+  return fingerprint;
+}
+
 result<void> expected_key_file::check_may_create() const {
   if (!fingerprint.empty())
     return failure(error_kind::invalid, "wrong_key_file",
@@ -151,7 +159,7 @@ result<std::shared_ptr<checked_node>> checked_node::make(const edge::environment
   if (!my_keys) return config::refused("auth mode jwt needs a program that includes the identity domain");
   BV_TRY(check_sso_roles(around.config.of<sso_settings>(), roles));
   const auto& path = around.config.of<settings>().key_file;
-  BV_ASSIGN(const auto belongs_to, key_file_of(node.events));
+  BV_ASSIGN(const auto belongs_to, key_file_of(node.events, around.data_dir));
   const expected_key_file expected{path, belongs_to, around.is_passive, node.others != nullptr};
   if (std::error_code absent; !std::filesystem::exists(path, absent)) {
     BV_TRY(expected.check_may_create());
@@ -172,6 +180,7 @@ checked_node::checked_node(const edge::environment& around, const edge::node_beh
       warn_(around.warn),
       ready_(around.ready),
       is_passive_(around.is_passive),
+      data_dir_(around.data_dir),
       log_(node.events),
       others_(node.others),
       my_keys_(std::move(my_keys)),
@@ -277,6 +286,18 @@ result<void> checked_node::add_routes(http::route_table& routes, const edge::gua
   return paths.outcome();
 }
 
+/// After a failure, the node still finds a wrong key file once it is connected.
+void checked_node::record_key_fingerprint(const std::string& fingerprint) const {
+  if (!others_ || data_dir_.empty() || recorded_key_fingerprint(data_dir_) == fingerprint) return;
+  const auto path = data_dir_ + key_fingerprint_file, temporary = path + ".part";
+  std::error_code absent;
+  std::filesystem::remove(temporary, absent);
+  const auto written = storage::write_file(temporary, fingerprint + "\n", nullptr).and_then([&] {
+    return storage::rename_durably(temporary, path);
+  });
+  if (!written) warn_("cannot record the key file's fingerprint", {{"why", describe(written.error())}});
+}
+
 /// From the first event on at each start: the key file may be a copy from before some of them.
 result<void> checked_node::follow_issuer() {
   for (bool more = true; more;) {
@@ -286,6 +307,8 @@ result<void> checked_node::follow_issuer() {
       BV_TRY(identity::issuer::contract::decode(one.payload, happened));
       if (const auto* const gone = std::get_if<identity::issuer::key_destroyed>(&happened))
         BV_TRY(keys_->erase(gone->tenant, gone->person));
+      if (const auto* const added = std::get_if<identity::issuer::keys_added>(&happened))
+        record_key_fingerprint(added->key_file);
       issuer_version_ = one.version;
     }
     more = events.size() == issuer_events_at_once;

@@ -24,6 +24,10 @@ struct expected_key_file {
   [[nodiscard]] result<void> check_matches(const keyring& keys) const;
 };
 
+/// The fingerprint that a cluster node has last read from the log, for starts without the issuer's shard. Empty if there
+/// is none.
+std::string recorded_key_fingerprint(const std::string& data_dir);
+
 /// All that a node has in auth mode jwt, put together.
 class checked_node {
  public:
@@ -54,11 +58,13 @@ class checked_node {
   class careful_gateway;
   void look_after_keys();
   result<void> follow_issuer();
+  void record_key_fingerprint(const std::string& fingerprint) const;
 
   const settings chosen_;
   const std::function<void(std::string_view, edge::log_fields)> warn_;
   const std::function<result<void>()> ready_;
   const bool is_passive_;
+  const std::string data_dir_;
   runtime::event_log& log_;
   runtime::gossip* const others_;
   const std::shared_ptr<const runtime::query_handler> my_keys_;

@@ -168,6 +168,29 @@ class rules_test(unittest.TestCase):
             node.wait_until_ready()
             eventually("it accepts commands", lambda: node.bv("access", "key", "probe", "--role", "customer").returncode == 0)
 
+    def test_a_node_without_the_issuers_shard_does_not_start_with_another_key_file(self) -> None:
+        cluster = Cluster(self.folder, shards=2, names=("a", "b"), replicas=1, copies="replicas")
+        nodes = [Checked.at(member.folder, member.settings | {"BV_NODE_SAMPLE_DATA": "false"}) for member in cluster.nodes.values()]
+        for name in ("right.keys", "wrong.keys"):
+            subprocess.run([binary(), "access", "init", self.folder / name], check=True)
+        for node in nodes:
+            shutil.copy(self.folder / "right.keys", node.folder / "access.keys")
+            self.addCleanup(node.close)
+            node.spawn()
+        for node in nodes:
+            node.wait_until_ready()
+        cluster.wait_until_placed()
+        eventually("both have read the issuer", lambda: all((node.folder / "data/key-file-fingerprint").exists() for node in nodes), 60)
+        for node in nodes:
+            self.assertEqual(node.stop(), 0)
+            shutil.copy(self.folder / "wrong.keys", node.folder / "access.keys")
+            for options, code in ((["--check"], 2), ([], 1)):
+                done = subprocess.run([*node.command(), *options], env=node.environment(), capture_output=True, text=True, timeout=60)
+                self.assertEqual((done.returncode, "wrong_key_file" in done.stderr), (code, True), done.stderr)
+            shutil.copy(self.folder / "right.keys", node.folder / "access.keys")
+            node.spawn()
+            node.wait_until_ready()
+
 
 if __name__ == "__main__":
     unittest.main()

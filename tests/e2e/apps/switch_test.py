@@ -59,6 +59,25 @@ class switch_test(AppCase):
         member.wait_until_ready()
         self.assert_rejected(choose(self.restore_backup(member), "", ORDERS), "app_data_conflict")
 
+    def stopped_partial_nodes(self, apps, lua=""):
+        cluster = self.enterContext(closing(Cluster(self.folder / "partial", shards=2, names=("a", "b"), replicas=1, copies="replicas")))
+        nodes = [choose(node, apps, lua) for node in cluster.nodes.values()]
+        for node in nodes:
+            node.spawn()
+        for node in nodes:
+            node.wait_until_ready()
+        cluster.wait_until_placed()
+        cluster.close()
+        return nodes
+
+    def test_a_node_that_lacks_shards_keeps_the_names_of_an_application(self):
+        for node in self.stopped_partial_nodes("shop"):
+            self.assert_rejected(choose(node, "", ORDERS), "app_data_conflict", "the cluster may have entities of the type")
+
+    def test_a_node_that_lacks_shards_keeps_the_names_of_the_user(self):
+        for node in self.stopped_partial_nodes("", ORDERS):
+            self.assert_rejected(choose(node, "shop"), "app_data_conflict", "your own type 'order'", "your own saga 'checkout'")
+
     def test_the_data_stays_and_keeps_its_names_also_in_a_backup(self):
         node = self.node().start()
         path = "/api/orders/" + buy(node)["id"]

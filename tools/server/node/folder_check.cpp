@@ -49,6 +49,7 @@ result<std::string> read_key_fingerprint(const node_config& config, const storag
   };
   const auto scanned = storage::scan_shard(on_disk, runtime::shard_of(issuer, on_disk.shards), visit,
                                            [&] { return config.auth.believes() || !fingerprint.empty(); });
+  if (scanned && fingerprint.empty() && lacks_shards(on_disk)) return access::recorded_key_fingerprint(on_disk.folder);
   if (scanned) return fingerprint;
   if (scanned.error().kind == error_kind::invalid) return failure(scanned.error());
   // A running node may have replaced a file meanwhile, and a start repairs some damage.
@@ -70,6 +71,11 @@ result<void> check_access_key_file(const access::expected_key_file& expected, co
 }
 
 }  // namespace
+
+bool lacks_shards(const storage::store_options& on_disk) {
+  const auto whole = storage::check_directory_holds_all_shards(on_disk);
+  return !whole && whole.error().code == "shard_not_held";
+}
 
 result<void> check_data_folder(const node_config& config, const storage::store_options& on_disk,
                                const runtime::note_handler& warn) {

@@ -11,4 +11,7 @@ namespace bv::tools {
 result<void> check_data_folder(const node_config& config, const storage::store_options& on_disk,
                                const runtime::note_handler& warn);
 
+/// Whether a stored log is known to lack a shard of its partial cluster.
+bool lacks_shards(const storage::store_options& on_disk);
+
 }  // namespace bv::tools

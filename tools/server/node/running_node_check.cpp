@@ -50,9 +50,8 @@ result<void> check_stored_data(const node_config& config, const program& loaded,
   BV_TRY(check_data_folder(config, options, warn));
   if (is_new_data_dir(config)) return {};
   result<void> scanned;
-  const auto planned = plan_app_switch(options.folder, *loaded.domains, [&](const storage::record_visitor& visit) {
-    return scanned = storage::scan_log(options, visit);
-  });
+  const auto scan = [&](const storage::record_visitor& visit) { return scanned = storage::scan_log(options, visit); };
+  const auto planned = plan_app_switch(options.folder, *loaded.domains, scan, lacks_shards(options));
   if (!scanned) {  // a running node may have replaced a file meanwhile
     auto problem = scanned.error();
     problem.message =

@@ -163,7 +163,7 @@ class switch_planner {
       if (const auto* const stored = stored_contract(name); !stored || have_same_origin(*stored, type->contract()))
         continue;
       BV_ASSIGN(const auto* log, contents());
-      if (log->types.contains(name))
+      if (is_partial_ || log->types.contains(name))
         used_by_user_.add(part, "entities of your own type '" + name + "'");
       else
         planned_.unused_contracts.insert(name);
@@ -172,7 +172,7 @@ class switch_planner {
       planned_.record.sagas.erase(name);
       if (planned_.record.user_sagas.erase(name) == 0) continue;
       BV_ASSIGN(const auto* log, contents());
-      if (log->sagas.contains(name)) used_by_user_.add(part, "runs of your own saga '" + name + "'");
+      if (is_partial_ || log->sagas.contains(name)) used_by_user_.add(part, "runs of your own saga '" + name + "'");
     }
     for (const auto& view : part.views)
       if (planned_.record.user_read_models.erase(view.rules->name()) > 0)
@@ -202,16 +202,16 @@ class switch_planner {
   }
 
   result<void> report_conflicts() const {
+    const std::string has = is_partial_ ? "the cluster may have " : "the data directory has ";
     if (!used_by_user_.data.empty())
       return failure(error_kind::conflict, "app_data_conflict",
-                     "the data directory has " + join(used_by_user_.data, ", ") +
+                     has + join(used_by_user_.data, ", ") +
                          ", and an application has the same name. Set [node] apps to a list without " +
                          join(used_by_user_.apps, " and ") + "; the last start had " + to_toml_list(were_on_),
                      "[node] apps");
     if (used_by_app_.data.empty()) return {};
     return failure(error_kind::conflict, "app_data_conflict",
-                   "the data directory has " + join(used_by_app_.data, ", ") + " of the application " +
-                       join(used_by_app_.apps, " or ") +
+                   has + join(used_by_app_.data, ", ") + " of the application " + join(used_by_app_.apps, " or ") +
                        ", which are kept while it is off. Give yours another name, or use a new data directory",
                    "[node] apps");
   }

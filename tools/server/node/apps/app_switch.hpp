@@ -21,7 +21,7 @@ struct app_switch {
 
 using log_scanner = std::function<result<void>(const storage::record_visitor&)>;
 
-/// `is_partial`: `scan` lacks some shards, so the names of an application that is switched off count as used.
+/// `is_partial`: `scan` lacks some shards, so every name that may have had data counts as used.
 /// Changes nothing. Errors: `app_has_unfinished_sagas`, `app_data_conflict`, `app_record_corrupt`,
 /// `contracts_corrupt`, and those of `scan`.
 result<app_switch> plan_app_switch(const std::string& data_dir, const std::vector<domain>& hosted,

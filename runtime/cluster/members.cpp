@@ -91,9 +91,9 @@ class story {
   std::vector<event> events_;
 };
 
-void let_in(story& of, identity who) {
-  if (!knows_zones(of.now())) who.zone.clear();
-  of.add(joined{std::move(who), of.at()});
+void let_in(story& of, const identity& who, const std::string& zone) {
+  of.add(joined{who, of.at()});
+  if (!zone.empty() && knows_zones(of.now())) of.add(zoned{who.id, zone, of.at()});
   if (!of.now().balancing) of.add(balancing{true, of.at()});
 }
 
@@ -107,11 +107,15 @@ result<void> check_newcomer(const state& now, const identity& who, std::uint64_t
   return {};
 }
 
-/// The groups still begin with bootstrap_voters(), because the charter has no zones.
-void place_by_zone(founded& fact) {
+/// The groups still begin with bootstrap_voters(), because the charter has no zones. Existing logs are already being
+/// copied to those voters, so their places are only corrected.
+void balance_founding(founded& fact, const std::vector<event>& zones, bool has_history) {
   state planned;
   evolve(planned, fact);
-  const auto places = zoned_places(std::move(planned));
+  for (const auto& zone : zones) evolve(planned, zone);
+  planned.partial = planned.balancing = true;  // for the more thorough balancing
+  const auto places =
+      has_history || zones.empty() ? final_places(std::move(planned)) : zoned_places(std::move(planned));
   for (std::size_t i = 0; i < places.size(); ++i)
     if (places[i].voters != fact.shards[i].voters) fact.shards[i] = {.voters = places[i].voters, .settled = false};
 }
@@ -126,12 +130,12 @@ decision on(const state& now, const found& wish, const context& about) {
   for (std::uint16_t i = 0; i < wish.shards; ++i)
     fact.shards.push_back({.voters = bootstrap_voters(i, wish.replicas, ids), .revision = 0, .settled = !wish.history});
   const auto is_current = [](const identity& who) { return who.feature_level >= level_of(feature::partial_copies); };
-  if (!std::ranges::all_of(fact.nodes, is_current)) {
-    for (auto& who : fact.nodes) who.zone.clear();
-    return std::vector<event>{std::move(fact)};
-  }
-  if (std::ranges::any_of(fact.nodes, [](const identity& who) { return !who.zone.empty(); })) place_by_zone(fact);
-  std::vector<event> events{std::move(fact)};
+  if (!std::ranges::all_of(fact.nodes, is_current)) return std::vector<event>{std::move(fact)};
+  std::vector<event> events;
+  for (std::size_t i = 0; i < std::min(ids.size(), wish.zones.size()); ++i)
+    if (!wish.zones[i].empty()) events.emplace_back(zoned{ids[i], wish.zones[i], about.now});
+  if (wish.partial || !events.empty()) balance_founding(fact, events, wish.history);
+  events.emplace(events.begin(), std::move(fact));
   if (wish.partial) events.emplace_back(copies_changed{true, about.now});
   return events;
 }
@@ -140,7 +144,7 @@ decision on(const state& now, const join& wish, const context& about) {
   if (find(now, wish.node.id)) return std::vector<event>{};
   BV_TRY(check_newcomer(now, wish.node, 0));
   story of(now, about.now);
-  let_in(of, wish.node);
+  let_in(of, wish.node, wish.zone);
   return std::move(of).end();
 }
 
@@ -150,7 +154,7 @@ decision on(const state& now, const replace& wish, const context& about) {
   BV_TRY(check_newcomer(now, wish.node, old->id));
   story of(now, about.now);
   of.add(stood{old->id, standing::leaving, about.now});
-  let_in(of, wish.node);
+  let_in(of, wish.node, wish.zone);
   return std::move(of).end();
 }
 

@@ -13,8 +13,7 @@ void insert(state& into, const identity& who, timestamp at) {
             .address = who.address,
             .standing = standing::active,
             .feature_level = who.feature_level,
-            .since = at,
-            .zone = who.zone};
+            .since = at};
   const auto where = std::ranges::upper_bound(into.nodes, made.name, {}, &node::name);
   into.nodes.insert(where, std::move(made));
 }

@@ -80,8 +80,8 @@ void membership_keeper::found() {
     const auto hello = std::ranges::find(connected, node_id{one.node}, &node_hello::node);
     const bool is_known = hello != connected.end() && !mutated("founders-at-oldest-level");
     if (!is_known && wish.partial && ++founding_ticks_ * between_ticks < founders_awaited_for) return;
-    wish.founders.push_back({one.node, one.name, one.address, is_known ? hello->feature_level : oldest_feature_level,
-                             is_known ? hello->zone : std::string()});
+    wish.founders.push_back({one.node, one.name, one.address, is_known ? hello->feature_level : oldest_feature_level});
+    wish.zones.push_back(is_known ? hello->zone : std::string());
   }
   ask(wish);
 }

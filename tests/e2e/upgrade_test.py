@@ -87,6 +87,21 @@ class upgrade_test(unittest.TestCase):
             shoppers.check(node)
         print(f"{self.id()}: {shoppers.answered()} commands, retried after {shoppers.refusals()}", flush=True)
 
+    def test_a_join_during_an_upgrade_allows_a_rollback_in_place(self):
+        a = self.nodes["a"]
+        self.assertEqual(a.stop(), 0)
+        a.program = binary()
+        self.cluster.revive("a")
+        newcomer = self.nodes["d"] = self.cluster.newcomer("d")
+        newcomer.spawn()
+        eventually("it has asked to join", lambda: "waiting to be admitted" in newcomer.log)
+        eventually("it is admitted", lambda: run_bv(a, "admin", "join", "d").returncode == 0, interval_s=0.2)
+        newcomer.wait_until_ready()
+        self.assertEqual(a.stop(), 0)
+        a.program = earlier_binary()
+        self.cluster.revive("a")
+        self.assertEqual([node["name"] for node in self.cluster.report()["nodes"]], list("abcd"))
+
     def test_once_all_understand_more_the_version_before_is_kept_away_and_told_why(self):
         before = max(self.cluster.feature_levels().values())
         for name in NAMES:

@@ -52,7 +52,6 @@ struct Identity {
   name @1 :Text $Bv.minLength(1) $Bv.maxLength(64);
   address @2 :Text $Bv.maxLength(300);
   featureLevel @3 :UInt32;
-  zone @4 :Text $Bv.maxLength(64);
 }
 
 struct State $Bv.doc("The cluster's nodes and shard placements.") $Bv.scope("cluster:read") {
@@ -72,9 +71,14 @@ struct Found {
   founders @3 :List(Identity) $Bv.minLength(1);
   history @4 :Bool $Bv.doc("One founder has existing logs. It votes on all shards until their placement is settled.");
   partial @5 :Bool $Bv.doc("No effect unless all founders support it.");
+  zones @6 :List(Text) $Bv.doc("In the order of the founders.");
 }
-struct Join { node @0 :Identity; }
-struct Replace { name @0 :Text $Bv.doc("Identifies the node being replaced."); node @1 :Identity; }
+struct Join { node @0 :Identity; zone @1 :Text $Bv.maxLength(64); }
+struct Replace {
+  name @0 :Text $Bv.doc("Identifies the node being replaced.");
+  node @1 :Identity;
+  zone @2 :Text $Bv.maxLength(64);
+}
 struct Drain { name @0 :Text; }
 struct Resume { name @0 :Text; }
 struct Remove {
@@ -149,7 +153,7 @@ struct Removed { id @0 :UInt64; name @1 :Text; at @2 :Int64 $Bv.instant; }
 struct ReplicasChanged { replicas @0 :UInt16; at @1 :Int64 $Bv.instant; }
 
 struct CopiesChanged { partial @0 :Bool; at @1 :Int64 $Bv.instant; }
-# Not a field of Described, which is stored during an upgrade: a new field there would prevent a rollback in place.
+# Not a field of Described or Joined, which are stored during an upgrade: that would prevent a rollback in place.
 struct Zoned { id @0 :UInt64; zone @1 :Text; at @2 :Int64 $Bv.instant; }
 
 struct Event {

@@ -7,6 +7,7 @@
 #include <map>
 #include <set>
 
+#include "base/schema/contract.hpp"
 #include "include/bitvelocity/testing.hpp"
 #include "runtime/cluster/features.hpp"
 #include "runtime/cluster/placement.hpp"
@@ -101,6 +102,21 @@ void check_sound(const state& of) {
 }
 
 }  // namespace
+
+TEST_CASE("members: the events of a rolling upgrade have their released fields, which allows a rollback in place") {
+  const auto count_fields = [](const auto& self, const schema::struct_type& type) -> std::size_t {
+    auto count = type.fields().size();
+    for (const auto& field : type.fields())
+      if (field.structure) count += self(self, *field.structure);
+    return count;
+  };
+  const std::map<std::string, std::size_t> released{{"joined", 6},  {"stood", 3},     {"described", 4}, {"placed", 3},
+                                                    {"settled", 3}, {"balancing", 2}, {"removed", 3}};
+  std::map<std::string, std::size_t> current;
+  for (const auto& type : contract::reflection().events())
+    if (released.contains(type.name)) current[type.name] = count_fields(count_fields, *type.payload);
+  CHECK(current == released);
+}
 
 TEST_CASE("members: founded once, with the votes in a circle") {
   auto told = a_story();

@@ -16,9 +16,7 @@ namespace bv::runtime::members::zone_tests {
 
 std::string name_for(std::uint64_t id) { return "n" + std::to_string(id); }
 
-identity node_in(std::uint64_t id, std::string zone) {
-  return {id, name_for(id), "", own_feature_level(), std::move(zone)};
-}
+identity current_node(std::uint64_t id) { return {id, name_for(id), "", own_feature_level()}; }
 
 /// Shards settle in random order.
 struct zoned_cluster {
@@ -28,8 +26,8 @@ struct zoned_cluster {
 
   zoned_cluster(std::uint64_t seed, std::uint16_t shards, std::uint16_t replicas, const std::vector<std::string>& zones)
       : lots(seed) {
-    found cmd{.cluster = 7, .shards = shards, .replicas = replicas, .founders = {}, .partial = true};
-    for (const auto& zone : zones) cmd.founders.push_back(node_in(cmd.founders.size() + 1, zone));
+    found cmd{.cluster = 7, .shards = shards, .replicas = replicas, .founders = {}, .partial = true, .zones = zones};
+    while (cmd.founders.size() < zones.size()) cmd.founders.push_back(current_node(cmd.founders.size() + 1));
     REQUIRE(run(cmd));
   }
 
@@ -106,6 +104,38 @@ TEST_CASE("zones: a cluster is founded evenly, and the loss of one of three zone
       }
 }
 
+TEST_CASE("zones: a partial cluster without zones is founded evenly") {
+  const zoned_cluster cluster(1, 8, 3, std::vector<std::string>(5));
+  CHECK(cluster.gap(false) <= 1);
+  CHECK(cluster.gap(true) <= 1);
+}
+
+TEST_CASE("zones: a restored cluster keeps the first voters of the shards that are spread already") {
+  const std::vector<std::string> zones{"west", "west", "east", "north", "east", "north"};
+  zoned_cluster cluster(1, 12, 3, zones);
+  found cmd{
+      .cluster = 8, .shards = 12, .replicas = 3, .founders = {}, .history = true, .partial = true, .zones = zones};
+  const std::vector<std::uint64_t> ids{1, 2, 3, 4, 5, 6};
+  for (const auto id : ids) cmd.founders.push_back(current_node(id));
+  REQUIRE(cluster.run(cmd));
+  CHECK(cluster.is_spread());
+  CHECK(cluster.gap(false) <= 1);
+  std::size_t moves = 0;
+  for (std::uint16_t shard = 0; shard < cmd.shards; ++shard)
+    for (const auto id : bootstrap_voters(shard, cmd.replicas, ids)) moves += !cluster.shards_of(id).contains(shard);
+  CHECK(moves <= 10);  // eight shards begin with two voters in one zone
+}
+
+TEST_CASE("zones: a new member has its zone before it gets a shard") {
+  zoned_cluster cluster(1, 8, 3, {"x", "y", "z"});
+  REQUIRE(cluster.run(join{current_node(4), "x"}));
+  CHECK(find(cluster.now, 4)->zone == "x");
+  CHECK(cluster.copies == 4);
+  REQUIRE(cluster.run(replace{"n2", current_node(5), "y"}));
+  CHECK(find(cluster.now, 5)->zone == "y");
+  CHECK(cluster.copies == 8);
+}
+
 TEST_CASE("zones: two zones cannot both be survived") {
   const zoned_cluster cluster(1, 8, 3, {"x", "x", "y", "y"});
   const auto losses = zone_losses(cluster.now);
@@ -124,9 +154,9 @@ TEST_CASE("zones: whatever operators do, the steps end with spread shards and ba
     zoned_cluster cluster(seed, static_cast<std::uint16_t>(4 + lots.below(28)), seed % 4 == 0 ? 5 : 3, zones);
     for (std::uint64_t id = 10; id < 25; ++id) {
       const auto chosen = cluster.now.nodes[lots.below(cluster.now.nodes.size())];
-      const std::vector<command> commands{join{node_in(id, any_zone())},
-                                          join{node_in(id, any_zone())},
-                                          replace{chosen.name, node_in(id, any_zone())},
+      const std::vector<command> commands{join{current_node(id), any_zone()},
+                                          join{current_node(id), any_zone()},
+                                          replace{chosen.name, current_node(id), any_zone()},
                                           drain{chosen.name},
                                           resume{chosen.name},
                                           remove{chosen.name, false},
@@ -149,7 +179,7 @@ TEST_CASE("placement: a join copies only what the new node keeps, and a removal 
     CAPTURE(seed);
     zoned_cluster cluster(seed, static_cast<std::uint16_t>(8 + 3 * seed), 3, {"", "", ""});
     for (std::uint64_t id = 4; id <= 9; ++id) {
-      REQUIRE(cluster.run(join{node_in(id, "")}));
+      REQUIRE(cluster.run(join{current_node(id), ""}));
       CHECK(cluster.copies == cluster.shards_of(id).size());
       CHECK(cluster.gap(false) <= 1);
       CHECK(cluster.gap(true) <= 1);
@@ -200,10 +230,14 @@ TEST_CASE("placement: the only copy of a shard is not given up") {
 
 TEST_CASE("zones: none is recorded, and no copy dropped, while a member is of an earlier version") {
   zoned_cluster cluster(1, 4, 3, {"x", "y", "z"});
-  found cmd{
-      .cluster = 8, .shards = 4, .replicas = 1, .founders = {node_in(1, "x"), {2, "old", "", 1}}, .partial = true};
+  found cmd{.cluster = 8,
+            .shards = 4,
+            .replicas = 1,
+            .founders = {current_node(1), {2, "old", "", 1}},
+            .partial = true,
+            .zones = {"x", ""}};
   REQUIRE(cluster.run(cmd));
-  REQUIRE(cluster.run(join{node_in(3, "y")}));
+  REQUIRE(cluster.run(join{current_node(3), "y"}));
   REQUIRE(cluster.run(regain{1, own_feature_level(), "", "x"}));
   CHECK_FALSE(cluster.now.partial);
   CHECK(zone_losses(cluster.now).empty());

@@ -78,13 +78,13 @@ result<arguments> read_arguments(const json::object& from, std::string_view take
   return read;
 }
 
-result<members::identity> waiting_node(const cluster_status& seen, const std::string& name) {
+result<members::join> waiting_node(const cluster_status& seen, const std::string& name) {
   const auto found = std::ranges::find(seen.waiting, name, &runtime::node_hello::name);
   if (found != seen.waiting.end() && found->feature_level < seen.feature_level)
     return failure(error_kind::conflict, "feature_level_too_low",
                    "node " + name + " could not read the cluster's log: start a newer version on it", "name");
   if (found != seen.waiting.end())
-    return members::identity{found->node.value, found->name, found->address, found->feature_level, found->zone};
+    return members::join{{found->node.value, found->name, found->address, found->feature_level}, found->zone};
   std::string others;
   for (const auto& one : seen.waiting) others += (others.empty() ? "" : ", ") + one.name;
   return failure(error_kind::not_found, "not_waiting",
@@ -131,8 +131,7 @@ struct change {
 constexpr change changes[] = {
     {"join", "name",
      [](const arguments& asked, const cluster_status& seen) -> result<members::command> {
-       BV_ASSIGN(auto who, waiting_node(seen, asked.name));
-       return members::join{std::move(who)};
+       return waiting_node(seen, asked.name);
      },
      [](const arguments&, const cluster_status& seen) { return settled(seen.members->state); }},
     {"replace", "name, with, alive",
@@ -140,7 +139,7 @@ constexpr change changes[] = {
        BV_ASSIGN(auto who, waiting_node(seen, asked.with.empty() ? asked.name : asked.with));
        BV_TRY(check_gone(asked, seen));
        BV_TRY(check_not_last_copy(seen, asked.name));
-       return members::replace{asked.name, std::move(who)};
+       return members::replace{asked.name, std::move(who.node), std::move(who.zone)};
      },
      [](const arguments&, const cluster_status& seen) {
        return settled(seen.members->state) && std::ranges::none_of(seen.members->state.nodes, [](const auto& one) {
@@ -221,8 +220,13 @@ class change_operation final : public admin::operation {
                             {"redundancy", json::value_from(describe_redundancy(planned))}};
     }
     BV_ASSIGN(const auto version, ask(command, now));
-    if (asked.wait) BV_TRY(wait_until_done(asked, version, now));
-    return survey_report(of_, apps_, settings_);
+    const auto is_named = [&](const auto& peer) { return peer.self && peer.name == asked.name; };
+    const bool removes_self =
+        (what_.name == "remove" || what_.name == "replace") && std::ranges::any_of(seen.cluster.nodes, is_named);
+    if (asked.wait) BV_TRY(wait_until_done(asked, version, removes_self, now));
+    auto report = survey_report(of_, apps_, settings_);
+    if (asked.wait && removes_self) report["removed"] = asked.name;
+    return report;
   }
 
  private:
@@ -255,11 +259,14 @@ class change_operation final : public admin::operation {
   }
 
   /// What is done is what the log says, once it has come here. Where shards move, the nodes must also have them.
-  result<void> wait_until_done(const arguments& asked, std::uint64_t version, const admin::running& now) {
+  result<void> wait_until_done(const arguments& asked, std::uint64_t version, bool removes_self,
+                               const admin::running& now) {
     cluster_progress progress;
     json::array moves;
     auto next_survey = std::chrono::steady_clock::now();
     while (true) {
+      // A removed node gets no more of the log. It learns the outcome when the others reject its links.
+      if (const auto health = of_.health(); removes_self && !health && health.error().code == "not_a_member") return {};
       const auto seen = of_.cluster();
       const bool is_placed = seen.members->version >= version && what_.done(asked, seen);
       const bool moves_shards = what_.name == "copies" || (seen.members->state.partial && what_.name != "transfer");

@@ -37,7 +37,6 @@ class gathered_backup {
     BV_TRY(make_folder(folder_ + "/log"));
     BV_ASSIGN(builder_, log_builder::create(work));
     made_.chain = chain_anchor{std::vector<timestamp>(work.shards), gather_.cipher != nullptr};
-    pace_.begin("copy", 0);
     BV_TRY(copy_log());
     for (shard_id shard; shard.value < work.shards; shard = shard.next()) {
       BV_TRY(copy_cursors(shard));
@@ -87,9 +86,10 @@ class gathered_backup {
       const auto last = std::ranges::lower_bound(page, through, {}, &log_entry::index);
       if (last != page.end()) page.erase(std::next(last), page.end());
       const auto size_bytes = size_of_entries(page);
+      const bool is_first = read_batches_ == 0;
       read_bytes_ += size_bytes;
       read_batches_ += page.back().index.value + 1 - next.value;
-      pace_.expect(estimated_bytes());
+      is_first ? pace_.begin("copy", estimated_bytes()) : pace_.expect(estimated_bytes());
       BV_TRY(pace_.take(size_bytes));
       BV_TRY(builder_->append(shard, page, see));
       next = page.back().index.next();

@@ -2,6 +2,7 @@
 # covers: runtime/mirror/replica_calls.cpp
 import json
 import os
+import secrets
 import shutil
 import threading
 import time
@@ -231,6 +232,30 @@ class partial_backup_test(unittest.TestCase):
         source.close()
         with self.restored_node(self.folder / "salvage") as node:
             check_transfers(node)
+
+    @long_only
+    def test_an_encrypted_backup_is_gathered_and_restored_in_parts(self):
+        keys = self.folder / "keys"
+        keys.write_text(secrets.token_hex(32) + "\n")
+        key = ("--encryption-key-file", keys)
+        source, nodes = self.source(BV_STORAGE_ENCRYPTION_KEY_FILE=keys)
+        self.add_lamps(nodes[0])  # more than one file of batches
+        backup = self.folder / "backup"
+        self.assertNotIn("of 0 B", admin("--data-dir", data_of(nodes[1]), "backup", "--to", backup).stderr)
+        source.close()
+        self.assertGreater(len(list(backup.glob("log/*.blob"))), 1)
+        self.assertIn("data_encrypted", admin("verify", "--from", backup, code=2).stderr)
+        said("verify", "--from", backup, *key)
+        self.assertIn("data_encrypted", admin("restore", "--from", backup, "--data-dir", self.folder / "none", "--part", "1/4", code=2).stderr)
+
+        four = self.cluster("four", 4, BV_STORAGE_ENCRYPTION_KEY_FILE=keys)
+        self.restore_parts(four, backup, *key)
+        files = [*backup.glob("log/*"), *four.folder.glob("*/data/log/*")]
+        self.assertEqual([file for file in files if b"LAMP-" in file.read_bytes()], [])
+        nodes = self.start(four)
+        check_transfers(nodes[0])
+        for number in range(0, 4000, 97):
+            self.assertTrue(nodes[3].request("GET", f"/api/actors/product/LAMP-{number}", user="admin").ok)
 
     def test_parts_that_do_not_belong_together_found_nothing(self):
         with closing(Node(self.folder / "single", SETTINGS)) as single:

@@ -46,8 +46,10 @@ class partial_region_test(unittest.TestCase):
         west.wait_for_role("follower")
         check_transfers(east.first)
         self.check_followed(east, west)
+        eventually("the follower's nodes are healthy", lambda: run_bv(west.first, "admin", "nodes").returncode == 0, 60, 0.2)
         refused = run_bv(west.first, "admin", "copies", "replicas", "--yes")
-        self.assertNotEqual(refused.returncode, 0, refused.stdout)
+        self.assertEqual((refused.returncode, "region_read_only" in refused.stderr), (1, True), refused.stderr)
+        self.assertEqual(json.loads(run_bv(west.first, "admin", "copies", "--json").stdout)["copies"], "all")
 
         plan = eventually("a switch is possible", lambda: run_bv(east.first, "region", "switch", "--dry-run").stdout, 60)
         self.assertIn("needs room for the whole log", plan)

@@ -20,6 +20,7 @@ from regions import metrics_of, run_bv
 MIB = 1 << 20
 PIECE_BYTES = 48 << 10
 PATIENCE_S = 120
+EXIT_REMOVED = 3
 BLOBS = {**hosting(), "BV_LUA_FILES": Path(__file__).with_name("blobs.lua")}
 ZONES = dict(zip("abcdef", ("west", "west", "mid", "mid", "east", "east")))
 
@@ -129,6 +130,7 @@ class PlacementTest(unittest.TestCase):
         self.write_blobs(a, 160)
         self.assertEqual(b.stop(), 0)
         self.assertIn("last_copy", eventually("a notices", lambda: "last_copy" in (said := run_bv(a, "admin", "remove", "b").stderr) and said))
+        self.assertRegex(self.admin(a, "nodes", code=1), r"\nb( +-){4} +1 \(planned\)\n")
         cluster.revive("b")
         self.assertGreater(blob_file_bytes(b), 40 * PIECE_BYTES)
 
@@ -148,6 +150,7 @@ class PlacementTest(unittest.TestCase):
         self.assertIn("none", self.admin(a, "drain", "b"))
         self.assertLess(metrics_of(b)["bv_shard_copy_bytes_total"], (remaining + 24) * len(piece(0)))
         self.assertEqual(held_by_name(cluster.report()), {"a": [0, 1], "b": []})
+        self.assertIn("nothing was checked", self.admin(b, "check"))
         eventually("the disk of b shrinks", lambda: blob_file_bytes(b) < PIECE_BYTES, PATIENCE_S, 0.2)
         self.check_blobs(b, 160)
 
@@ -158,6 +161,17 @@ class PlacementTest(unittest.TestCase):
         self.assertGreater(sent_bytes, 40 * PIECE_BYTES)
         self.assertLess(sent_bytes, rate * (time.monotonic() - started) + MIB)
         self.check_blobs(a, 160)
+
+    def test_a_node_reports_its_own_removal_as_a_success(self) -> None:
+        for copies in ("all", "replicas"):
+            with self.subTest(copies), closing(Cluster(self.folder / copies, 3, tuple("abc"), replicas=1, copies=copies, settings=BLOBS)) as cluster:
+                removed = cluster.start().nodes["c"]
+                self.write_blobs(removed, 6)
+                self.assertIn("node c was removed", self.admin(removed, "remove", "c"))
+                self.assertEqual(removed.process.wait(PATIENCE_S), EXIT_REMOVED)
+                del cluster.nodes["c"]
+                eventually("the others agree", lambda: list(held_by_name(cluster.report())) == ["a", "b"], PATIENCE_S, 0.2)
+                self.check_blobs(cluster.nodes["a"], 6)
 
     def test_six_nodes_in_three_zones_survive_the_loss_of_a_zone(self) -> None:
         cluster = self.start("abcdef", 6, copies="replicas", zones=ZONES, settings={**FIXTURE, "BV_CLUSTER_DEAD_NODE_TIMEOUT_S": 4})
@@ -178,6 +192,7 @@ class PlacementTest(unittest.TestCase):
             eventually("every shard accepts writes", lambda: add_item(a, f"user-{number}", "key").ok, PATIENCE_S)
         eventually("the zone counts as lost", lambda: [node["standing"] for node in cluster.report()["nodes"]].count("lost") == 2, PATIENCE_S, 0.2)
         self.assertRegex(" ".join(cluster.wait_until_placed()["warnings"]), "the loss of zone (west|mid) would stop")
+        self.assertRegex(self.admin(a, "nodes", code=1), r"\ne +east( +-){3} +(none|[\d,]+) \(planned\)\n")
         self.assertIn("zone_at_risk", self.admin(a, "doctor", code=1))
 
         for name in "ef":

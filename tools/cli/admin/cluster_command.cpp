@@ -82,12 +82,23 @@ void print_moves(const json::object& said) {
     for (const auto& move : moves->as_array()) std::printf("copying %s\n", describe_move(move.as_object()).c_str());
 }
 
+/// For a node that has not reported what it holds.
+std::string placed_shards(const json::object& said, const json::object& node) {
+  if (said.at("copies") == "all") return "all (planned)";
+  std::string numbers;
+  for (const auto& shard : said.at("shards").as_array())
+    if (const auto* const voters = shard.as_object().if_contains("voters");
+        voters && std::ranges::count(voters->as_array(), node.at("name")) > 0)
+      numbers.append(numbers.empty() ? "" : ",").append(number_at(shard.as_object(), "shard"));
+  return (numbers.empty() ? "none" : numbers) + " (planned)";
+}
+
 void print_stored(const json::object& said) {
   if (!said.contains("copies")) return;
   std::vector<std::vector<std::string>> rows{{"STORED ON", "ZONE", "LOG", "DIRECTORY", "FREE", "SHARDS"}};
   for (const auto& each : said.at("nodes").as_array()) {
     const auto& node = each.as_object();
-    std::string shards = "-";
+    auto shards = placed_shards(said, node);
     if (const auto* const held = node.if_contains("held")) {
       shards = json::serialize(*held);
       shards = shards.substr(1, shards.size() - 2);
@@ -251,7 +262,13 @@ int run_cluster_change_command(const cluster_change_options& options) {
   if (options.operation == "copies" && options.copies.empty()) return show_copies(options);
   const auto said = options.operation == "copies" ? change_copies(options) : ask_for_change(options);
   if (!said) return give_up(options.operation, said.error());
-  options.json ? print_json(*said) : print_nodes(*said);
+  if (options.json)
+    print_json(*said);
+  else if (said->contains("removed"))
+    std::printf("node %s was removed, and exits; run `bv admin nodes` on another one\n",
+                text_at(*said, "removed").c_str());
+  else
+    print_nodes(*said);
   return exit_done;
 }
 

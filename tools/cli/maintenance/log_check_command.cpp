@@ -45,6 +45,7 @@ void print_log_check(const boost::json::object& report) {
     for (const auto& entry : skipped->as_array())
       fmt::print("shard {}: not checked, because this node does not hold it; run the check on one of {}\n",
                  entry.at("shard").to_number<std::uint64_t>(), names_in(entry.at("holders")));
+  if (count("shards") == 0 && findings.empty()) return fmt::print("nothing was checked: this node holds no shard\n");
   const auto peers = names_in(report.at("peers"));
   fmt::print("{}: read {} batches ({}) in {} shards on node {}; {}\n", findings.empty() ? "ok" : "FAILED",
              count("batches"), size_text(count("size_bytes")), count("shards"), report.at("node").as_string().c_str(),

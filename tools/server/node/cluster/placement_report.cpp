@@ -1,5 +1,8 @@
 #include "tools/server/node/cluster/placement_report.hpp"
 
+#include <fmt/format.h>
+#include <strings.h>
+
 #include <algorithm>
 
 #include "runtime/cluster/placement.hpp"
@@ -33,7 +36,8 @@ std::vector<shard_move> moves_of(const runtime::cluster_status& cluster) {
   const auto& state = cluster.members->state;
   for (std::size_t i = 0; i < std::min(cluster.shards.size(), state.shards.size()); ++i) {
     const auto& shard = cluster.shards[i];
-    if (shard.followers.empty()) continue;
+    // A leader's report can be older than the membership.
+    if (shard.followers.empty() || (state.partial && state.shards[i].settled)) continue;
     for (const auto& member : state.nodes) {
       if (!is_placed_on(state, i, member.id)) continue;
       const auto follower =
@@ -56,6 +60,11 @@ std::vector<std::string> zone_warnings(const member_state& state) {
   for (const auto& member : state.nodes)
     if (member.zone.empty() && member.standing < runtime::members::standing::leaving)
       warnings.push_back("node " + member.name + " has no [node] zone, so it counts as a zone of its own");
+  for (const auto& [zone, loss] : losses)
+    for (auto other = losses.upper_bound(zone); other != losses.end(); ++other)
+      if (::strcasecmp(zone.c_str(), other->first.c_str()) == 0)
+        warnings.push_back(
+            fmt::format("the zones {} and {} differ only in case, but count as two", zone, other->first));
   // A cluster in one zone is not meant to survive it, and a rebalancing may be about to spread the replicas.
   if (losses.size() == 1 || state.balancing) return warnings;
   for (const auto& [zone, loss] : losses)
@@ -155,8 +164,8 @@ result<void> check_not_last_copy(const runtime::cluster_status& cluster, const s
     return failure(error_kind::conflict, "last_copy",
                    "node " + name + " is down, and shard " + std::to_string(i) +
                        (up == 0 ? " has no copy on a running node" : " has no quorum without it") +
-                       ": start its replicas with their data directories, or restore the cluster from a backup",
-                   "name");
+                       ": start its replicas with their data directories, or restore the cluster from " +
+                       (up == 0 ? "a backup" : "a new `bv admin backup --as-is`"));
   }
   return {};
 }

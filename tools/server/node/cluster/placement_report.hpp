@@ -19,7 +19,7 @@ struct shard_move {
 /// Only of shards whose leader's view is in `cluster`.
 std::vector<shard_move> moves_of(const runtime::cluster_status& cluster);
 
-/// A sentence for each zone whose loss would stop a shard, and for nodes without a zone among others that have one.
+/// A sentence for each zone whose loss would stop a shard, and for zones that look forgotten or misspelled.
 std::vector<std::string> zone_warnings(const runtime::members::state& state);
 
 /// Those of zone_warnings(), and of nodes that cannot receive or drop a copy.

@@ -121,6 +121,39 @@ TEST_CASE("cluster report: a shard is hot by its leader's rate, and a node witho
   CHECK_FALSE(are_copies_in_place(seen));
 }
 
+TEST_CASE("cluster report: zones that differ only in case get a warning") {
+  auto state = three_nodes().members->state;
+  state.nodes[0].zone = "east";
+  state.nodes[1].zone = "West";
+  state.nodes[2].zone = "East";
+  CHECK(zone_warnings(state) ==
+        std::vector<std::string>{"the zones East and east differ only in case, but count as two"});
+}
+
+TEST_CASE("cluster report: a settled shard of a partial cluster has no move, although its leader's report is older") {
+  auto seen = three_nodes();
+  auto view = *seen.members;
+  view.state.partial = true;
+  view.state.shards[1].settled = false;
+  seen.members = std::make_shared<const runtime::membership::view>(std::move(view));
+  for (auto& shard : seen.shards) shard.followers[1].votes = false;
+  const auto moves = moves_of(seen);
+  REQUIRE(moves.size() == 1);
+  CHECK(moves[0].shard == 1);
+}
+
+TEST_CASE("cluster report: a shard with one copy left is saved by a backup as it is") {
+  auto seen = three_nodes();
+  auto view = *seen.members;
+  view.state.partial = true;
+  seen.members = std::make_shared<const runtime::membership::view>(std::move(view));
+  seen.nodes[1].lives = seen.nodes[2].lives = false;
+  seen.shards[0].leader = {};
+  const auto checked = check_not_last_copy(seen, "b");
+  REQUIRE_FALSE(checked);
+  CHECK(describe(checked.error()).ends_with("`bv admin backup --as-is`"));
+}
+
 TEST_CASE("cluster report: a change is refused if a node has no room for its new shards") {
   placement_survey seen{three_nodes()};
   auto view = *seen.cluster.members;

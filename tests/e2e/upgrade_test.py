@@ -89,6 +89,7 @@ class upgrade_test(unittest.TestCase):
 
     def test_a_join_during_an_upgrade_allows_a_rollback_in_place(self):
         a = self.nodes["a"]
+        eventually("the founding is recorded", lambda: all(node["feature_level"] > 0 for node in self.cluster.report()["nodes"]), interval_s=0.2)
         self.assertEqual(a.stop(), 0)
         a.program = binary()
         self.cluster.revive("a")

@@ -136,7 +136,8 @@ TEST_CASE("cluster report: a settled shard of a partial cluster has no move, alt
   view.state.partial = true;
   view.state.shards[1].settled = false;
   seen.members = std::make_shared<const runtime::membership::view>(std::move(view));
-  for (auto& shard : seen.shards) shard.followers[1].votes = false;
+  for (auto& shard : seen.shards)
+    shard.followers = {{runtime::node_id{1}, true, 0}, {runtime::node_id{2}, true, 0}, {runtime::node_id{3}, false, 0}};
   const auto moves = moves_of(seen);
   REQUIRE(moves.size() == 1);
   CHECK(moves[0].shard == 1);

@@ -193,11 +193,13 @@ decision on(const state& now, const remove& wish, const context& about) {
   return std::move(of).end();
 }
 
-decision on(const state& now, const rebalance&, const context& about) {
+decision on(const state& now, const rebalance& cmd, const context& about) {
   story of(now, about.now);
   // A repeated standing ends a lost node's claim to its old shards.
   for (const auto& member : now.nodes)
     if (now.partial && member.standing == standing::lost) of.add(stood{member.id, standing::lost, about.now});
+  for (auto& step : balance_sizes(of.now(), cmd.shard_bytes))
+    of.add(placed{step.shard, std::move(step.voters), about.now});
   if (!now.balancing) of.add(balancing{true, about.now});
   return std::move(of).end();
 }

@@ -84,7 +84,55 @@ class placement_planner {
     return now_.partial && std::ranges::all_of(now_.shards, &members::place::settled) ? pass_lead_on() : std::nullopt;
   }
 
+  /// One or two steps, for the fullest node that an exchange relieves enough.
+  [[nodiscard]] std::vector<placement> exchange(const std::vector<std::uint64_t>& shard_bytes) const {
+    share_by_node stored;
+    for (std::size_t i = 0; i < now_.shards.size(); ++i)
+      for (const auto voter : now_.shards[i].voters) stored[voter] += shard_bytes[i];
+    auto by_size = active_;
+    std::ranges::stable_sort(by_size, std::greater{}, [&](std::uint64_t id) { return stored[id]; });
+    for (const auto high : by_size) {
+      std::vector<placement> best;
+      auto best_gain = stored[high] / exchange_gain_divisor;
+      for (const auto low : by_size) {
+        if (stored[low] >= stored[high]) continue;
+        const auto gap = stored[high] - stored[low];
+        auto returned = movable(low, high);
+        if (votes_.at(high) > votes_.at(low)) returned.insert(returned.begin(), no_shard);
+        for (const auto large : movable(high, low))
+          for (const auto small : returned) {
+            const auto moved =
+                shard_bytes[large] - std::min(shard_bytes[large], small == no_shard ? 0 : shard_bytes[small]);
+            const auto gain = std::min(moved, gap - std::min(gap, moved));
+            if (gain <= best_gain) continue;
+            best_gain = gain;
+            best = {with_voter_replaced(large, high, low)};
+            if (small != no_shard) best.push_back(with_voter_replaced(small, low, high));
+          }
+      }
+      if (!best.empty()) return best;
+    }
+    return {};
+  }
+
  private:
+  /// Sizes are estimates, so an exchange must reduce a node's bytes by more than 2 %.
+  static constexpr std::size_t exchange_gain_divisor = 50;
+  static constexpr std::size_t no_shard = ~std::size_t{0};
+
+  [[nodiscard]] std::vector<std::size_t> movable(std::uint64_t from, std::uint64_t to) const {
+    std::vector<std::size_t> shards;
+    for (std::size_t i = 0; i < now_.shards.size(); ++i)
+      if (now_.shards[i].settled && can_move(now_.shards[i], from, to)) shards.push_back(i);
+    return shards;
+  }
+
+  [[nodiscard]] placement with_voter_replaced(std::size_t shard, std::uint64_t from, std::uint64_t to) const {
+    auto step = placed_at(shard, now_.shards[shard].voters);
+    std::ranges::replace(step.voters, from, to);
+    return step;
+  }
+
   static placement placed_at(std::size_t shard, ids voters) {
     return {static_cast<std::uint16_t>(shard), std::move(voters)};
   }
@@ -169,10 +217,9 @@ class placement_planner {
       const auto& shard = now_.shards[i];
       if (!shard.settled || !can_move(shard, from, to)) continue;
       const bool is_best = !now_.partial || (shard.voters.front() == from) == moves_lead;
-      if (is_best || !found) found = placed_at(i, shard.voters);
+      if (is_best || !found) found = with_voter_replaced(i, from, to);
       if (is_best) break;
     }
-    if (found) std::ranges::replace(found->voters, from, to);
     return found;
   }
 
@@ -247,6 +294,21 @@ std::optional<placement> next_repair(const members::state& now, bool more) {
 }
 
 std::optional<placement> next_balance(const members::state& now) { return placement_planner(now).balance(); }
+
+std::vector<placement> balance_sizes(members::state now, const std::vector<std::uint64_t>& shard_bytes) {
+  std::vector<placement> steps;
+  if (!now.partial || shard_bytes.size() != now.shards.size() ||
+      !std::ranges::all_of(now.shards, &members::place::settled))
+    return steps;
+  while (true) {
+    auto next = placement_planner(now).exchange(shard_bytes);
+    if (next.empty()) return steps;
+    for (auto& step : next) {
+      now.shards[step.shard] = {.voters = step.voters, .settled = false};
+      steps.push_back(std::move(step));
+    }
+  }
+}
 
 std::vector<members::place> final_places(members::state now) {
   for (auto& shard : now.shards) shard.settled = true;

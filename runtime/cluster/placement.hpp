@@ -39,6 +39,10 @@ std::optional<placement> next_repair(const members::state& now, bool more);
 /// then of leaderships, more even. Nothing if no single one does.
 std::optional<placement> next_balance(const members::state& now);
 
+/// Exchanges of votes that make the fullest nodes store less, and keep the numbers of votes and the zones as even as
+/// they are. Each shard appears at most once. Nothing unless the cluster is partial and settled, and all sizes are given.
+std::vector<placement> balance_sizes(members::state now, const std::vector<std::uint64_t>& shard_bytes);
+
 /// The places after all repairs, and after all balancing steps if the cluster is balancing. All are settled.
 std::vector<members::place> final_places(members::state now);
 

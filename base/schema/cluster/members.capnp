@@ -85,7 +85,9 @@ struct Remove {
   name @0 :Text;
   fewerReplicas @1 :Bool $Bv.doc("Proceed even if too few nodes remain for all replicas.");
 }
-struct Rebalance {}
+struct Rebalance {
+  shardBytes @0 :List(UInt64) $Bv.doc("If given, a settled partial cluster exchanges large shards for small ones.");
+}
 struct SetReplicas {
   replicas @0 :UInt16 $Bv.min(1) $Bv.max(7);
   fewerReplicas @1 :Bool $Bv.doc("Confirms a decrease.");

@@ -87,6 +87,7 @@ class PlacementTest(unittest.TestCase):
         self.assertGreater(whole_bytes, 120 * PIECE_BYTES)
         self.assertIn("stored on 4 of 4 nodes", self.admin(a, "copies"))
         self.admin(a, "copies", "some", code=2)
+        self.assertIn("every node stores all shards", self.admin(a, "rebalance", "--by-size", code=1))
         self.admin(d, "usage")
         self.assertTrue((d.folder / "data/usage-history").exists())
 
@@ -172,6 +173,25 @@ class PlacementTest(unittest.TestCase):
                 del cluster.nodes["c"]
                 eventually("the others agree", lambda: list(held_by_name(cluster.report())) == ["a", "b"], PATIENCE_S, 0.2)
                 self.check_blobs(cluster.nodes["a"], 6)
+
+    def test_a_rebalance_by_size_evens_the_logs(self) -> None:
+        cluster = self.start("ab", 4, replicas=1, copies="replicas", settings=BLOBS)
+        a = cluster.nodes["a"]
+        shards_of_a = held_by_name(cluster.wait_until_placed())["a"]
+        written = []
+        for number in range(40):
+            path = f"/api/actors/blob/{number}"
+            eventually("a write succeeds", lambda: a.request("POST", f"{path}/append", {"text": "x"}, "ada", f"first-{number}").ok)
+            if int(a.request("GET", f"{path}/events").json["items"][0]["eventId"].split("-")[0]) in shards_of_a:
+                self.assertTrue(a.request("POST", f"{path}/append", {"text": piece(number)}, "ada", str(number)).ok)
+                written.append(number)
+        eventually("the sizes are measured", lambda: sum(shard["log_bytes"] for shard in cluster.report()["shards"]) > len(written) * PIECE_BYTES / 2)
+
+        after = held_by_name(json.loads(self.admin(a, "rebalance", "--by-size", "--json")))
+        self.assertEqual([(len(held), len(set(held) & set(shards_of_a))) for held in after.values()], [(2, 1), (2, 1)])
+        self.assertEqual(held_by_name(json.loads(self.admin(a, "rebalance", "--by-size", "--json"))), after)
+        for number in written:
+            self.assertTrue(a.request("GET", f"/api/actors/blob/{number}/events").json["items"][1]["payload"]["text"] == piece(number))
 
     def test_six_nodes_in_three_zones_survive_the_loss_of_a_zone(self) -> None:
         cluster = self.start("abcdef", 6, copies="replicas", zones=ZONES, settings={**FIXTURE, "BV_CLUSTER_DEAD_NODE_TIMEOUT_S": 4})

@@ -192,6 +192,38 @@ TEST_CASE("placement: a join copies only what the new node keeps, and a removal 
   }
 }
 
+TEST_CASE("placement: a rebalance by size relieves the fullest node, and keeps counts and zones even") {
+  for (std::uint64_t seed = 1; seed <= 40; ++seed) {
+    CAPTURE(seed);
+    const bool has_zones = seed % 2 == 0;
+    const auto zones = has_zones ? std::vector<std::string>{"x", "x", "y", "y", "z", "z"} : std::vector<std::string>(5);
+    zoned_cluster cluster(seed, 32, 3, zones);
+    REQUIRE(cluster.run(rebalance{}));
+    rebalance cmd{std::vector<std::uint64_t>(32)};
+    for (int partition = 0; partition < 64; ++partition) cmd.shard_bytes[cluster.lots.below(32)] += 1000;
+    const auto fullest = [&] {
+      std::uint64_t largest = 0;
+      for (const auto& member : cluster.now.nodes) {
+        std::uint64_t stored = 0;
+        for (const auto shard : cluster.shards_of(member.id)) stored += cmd.shard_bytes[shard];
+        largest = std::max(largest, stored);
+      }
+      return largest;
+    };
+    const auto before = fullest();
+    REQUIRE(cluster.run(cmd));
+    CHECK(fullest() <= before);
+    CHECK(fullest() <= 64'000 * 3 / zones.size() + 1000);
+    CHECK(cluster.is_spread());
+    CHECK(cluster.gap(false) <= 1);
+    CHECK(cluster.gap(true) <= 1);
+    for (const auto& repeated : {cmd, rebalance{}}) {
+      REQUIRE(cluster.run(repeated));
+      CHECK(cluster.copies == 0);
+    }
+  }
+}
+
 TEST_CASE("placement: a lost node gets the same shards back") {
   zoned_cluster cluster(1, 16, 3, {"", "", "", "", ""});
   const auto before = cluster.now.shards;

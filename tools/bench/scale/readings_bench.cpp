@@ -51,6 +51,7 @@ result<bench_result> run_scale_telemetry(const bench_options& options) {
   const auto prepare = [&](scale_cluster& cluster) -> result<paced_load> {
     const auto load = std::make_shared<gateway_load>(cluster, options.seed);
     BV_TRY(load->send(1, 0));  // creates the series
+    BV_TRY(cluster.balance_sizes());
     return paced_load([load](std::uint64_t count, double per_second) { return load->send(count, per_second); });
   };
   return compare_sizes({.name = "scale-telemetry",

@@ -81,6 +81,11 @@ result<bool> scale_cluster::is_settled() {
          std::ranges::all_of(report.at("nodes").as_array(), leads_its_share);
 }
 
+result<void> scale_cluster::balance_sizes() {
+  return processes::run_program({.arguments = {"admin", "rebalance", "--by-size", "--data-dir", nodes_[0].data_dir()}})
+      .map([](const std::string&) {});
+}
+
 std::vector<std::uint16_t> scale_cluster::ports() const {
   std::vector<std::uint16_t> ports;
   ports.reserve(nodes_.size());

@@ -41,6 +41,8 @@ class scale_cluster {
   /// Stops the nodes, and returns the size of each one's log and derived data after a compaction.
   result<std::vector<double>> stop_and_compact();
   result<void> restart();
+  /// `bv admin rebalance --by-size`
+  result<void> balance_sizes();
 
  private:
   scale_cluster(processes::process_cluster nodes, std::uint16_t shards) : nodes_(std::move(nodes)), shards_(shards) {}

@@ -194,6 +194,7 @@ json::object arguments_of(const cluster_change_options& options) {
   if (options.replicas > 0) all["count"] = options.replicas;
   if (options.fewer_replicas) all["fewer_replicas"] = true;
   if (!options.copies.empty()) all["copies"] = options.copies;
+  if (options.by_size) all["by_size"] = true;
   if (options.yes) all["confirmed"] = true;
   return all;
 }

@@ -19,7 +19,7 @@ struct cluster_change_options {
   std::string copies;  ///< "all" or "replicas"; empty: only show the redundancy
   int shard = -1;
   int replicas = 0;
-  bool fewer_replicas = false, alive = false, yes = false;
+  bool fewer_replicas = false, alive = false, yes = false, by_size = false;
   bool wait = true;
   bool json = false;
 };

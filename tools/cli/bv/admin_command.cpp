@@ -324,7 +324,8 @@ void add_cluster(CLI::App& admin, const std::shared_ptr<const node_place>& place
   add_named("resume", "Return a drained node to service");
   add_named("remove", "Permanently remove a node")
       ->add_flag("--fewer-replicas", asked->fewer_replicas, "Proceed even if too few nodes remain for all replicas");
-  add_change("rebalance", "Distribute voters and leaders evenly, a few shards at a time");
+  add_change("rebalance", "Distribute voters and leaders evenly, a few shards at a time")
+      ->add_flag("--by-size", asked->by_size, "In a partial cluster, also exchange large shards for small ones");
   auto* replicas = add_change("replicas", "Change the number of voters per shard, a few shards at a time");
   replicas->add_option("count", asked->replicas, "Voters per shard; 3 tolerate one failure, and 5 tolerate two")
       ->required()

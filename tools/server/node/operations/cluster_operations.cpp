@@ -40,7 +40,7 @@ json::object survey_report(const runtime::node& node, const app_agreement& apps,
 struct arguments {
   std::string name, with, copies;
   std::uint16_t shard = 0, count = 0;
-  bool has_shard = false, fewer_replicas = false, alive = false, wait = true, confirmed = false;
+  bool has_shard = false, fewer_replicas = false, alive = false, wait = true, confirmed = false, by_size = false;
 };
 
 result<arguments> read_arguments(const json::object& from, std::string_view takes) {
@@ -63,6 +63,8 @@ result<arguments> read_arguments(const json::object& from, std::string_view take
       read.count = static_cast<std::uint16_t>(value.as_int64());
     else if (key == "fewer_replicas" && value.is_bool())
       read.fewer_replicas = value.as_bool();
+    else if (key == "by_size" && value.is_bool())
+      read.by_size = value.as_bool();
     else if (key == "alive" && value.is_bool())
       read.alive = value.as_bool();
     else if (key == "wait" && value.is_bool())
@@ -116,6 +118,18 @@ result<void> check_members_healthy(const cluster_status& seen) {
 
 bool settled(const state& now) { return !now.shards.empty() && members::unsettled(now) == 0 && !now.balancing; }
 
+result<members::command> rebalance_by_size(const placement_survey& seen) {
+  const auto& now = seen.cluster.members->state;
+  if (!now.partial) return bad_arguments("every node stores all shards; see `bv admin copies`", "by_size");
+  BV_TRY(check_members_healthy(seen.cluster));
+  members::rebalance cmd;
+  for (std::size_t i = 0; i < now.shards.size(); ++i)
+    if (const auto load = seen.load_of(i)) cmd.shard_bytes.push_back(load->log_bytes);
+  if (settled(now) && cmd.shard_bytes.size() == now.shards.size()) return cmd;
+  return failure(error_kind::conflict, "placement_changing",
+                 "shards are still moving: wait for them with `bv admin rebalance`, then repeat the command");
+}
+
 bool leads_nothing(const cluster_status& seen, const std::string& name) {
   const auto* const who = members::find(seen.members->state, name);
   return !who || std::ranges::none_of(seen.shards, [&](const auto& one) { return one.leader.value == who->id; });
@@ -167,7 +181,7 @@ constexpr change changes[] = {
      [](const arguments& asked, const cluster_status& seen) {
        return settled(seen.members->state) && !members::find(seen.members->state, asked.name);
      }},
-    {"rebalance", "",
+    {"rebalance", "by_size",
      [](const arguments&, const cluster_status&) -> result<members::command> { return members::rebalance{}; },
      [](const arguments&, const cluster_status& seen) { return settled(seen.members->state); }},
     {"replicas", "count, fewer_replicas",
@@ -211,7 +225,7 @@ class change_operation final : public admin::operation {
   result<json::object> run(const json::object& given, const admin::running& now) override {
     BV_ASSIGN(const auto asked, read_arguments(given, what_.takes));
     const auto seen = placement_meter::survey(of_);
-    BV_ASSIGN(const auto command, what_.command(asked, seen.cluster));
+    BV_ASSIGN(const auto command, asked.by_size ? rebalance_by_size(seen) : what_.command(asked, seen.cluster));
     BV_ASSIGN(const auto planned, plan(command, seen));
     if (planned.partial && !seen.cluster.members->state.partial) {
       BV_TRY(check_can_drop_copies(seen));

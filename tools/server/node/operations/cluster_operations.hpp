@@ -17,7 +17,7 @@ namespace bv::tools {
 ///   replace {"name", "with", "alive"}          `with`: the node that waits; left out, the one of the same name. `alive`: also if the
 ///                                              one that goes is well
 ///   remove {"name", "fewer_replicas"}
-///   rebalance {}
+///   rebalance {"by_size"}
 ///   replicas {"count", "fewer_replicas"}
 ///   transfer {"shard", "name"}
 ///

@@ -48,9 +48,11 @@ class gateway_load {
 }  // namespace
 
 result<bench_result> run_scale_telemetry(const bench_options& options) {
+  constexpr double warm_up_requests_per_second = 30;  // of a turn
   const auto prepare = [&](scale_cluster& cluster) -> result<paced_load> {
     const auto load = std::make_shared<gateway_load>(cluster, options.seed);
-    BV_TRY(load->send(1, 0));  // creates the series
+    // This creates the series, and makes the shards' sizes show how many partitions they have.
+    BV_TRY(load->send(1 + static_cast<std::uint64_t>(warm_up_requests_per_second * options.seconds), 0));
     BV_TRY(cluster.balance_sizes());
     return paced_load([load](std::uint64_t count, double per_second) { return load->send(count, per_second); });
   };

@@ -66,11 +66,12 @@ void call_exchange::attempt(std::uint64_t number) {
   const auto shard = call.shard;
   const auto replica = call.asked = next_replica(call);
   ++call.attempts;
-  call.is_under_way = true;
-  call.next_attempt_tick = call.age_ticks + attempt_ticks_max;
+  // A few lost heartbeats can make all replicas seem down, so the call waits for one as it does for a busy one.
+  call.is_under_way = replica.value != 0;
+  call.next_attempt_tick = call.age_ticks + (call.is_under_way ? attempt_ticks_max : 1);
+  if (!call.is_under_way) return;
   auto frame = call.frame;
   lock.unlock();
-  if (replica.value == 0) return finish(number, failure(shard_unavailable(shard)));
   if (replica == around_.self) return on_call(replica, shard, std::move(frame), {});
   around_.send(replica, shard, std::move(frame));
 }

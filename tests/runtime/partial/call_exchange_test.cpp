@@ -97,7 +97,14 @@ TEST_CASE("calls: a silent replica is replaced, and without any the call fails")
   cluster.silent.insert(node_id{3});
   CHECK(cluster.call(7s) == "shard_unavailable");
   cluster.reachable.clear();
-  CHECK(cluster.call({}) == "shard_unavailable");
+  CHECK(cluster.call(3s) == "shard_unavailable");
+}
+
+TEST_CASE("calls: a call outlasts a moment in which no replica is heard") {
+  three_nodes cluster;
+  const auto replicas = std::exchange(cluster.reachable, {});
+  cluster.time.after(300ms, [&] { cluster.reachable = replicas; });
+  CHECK(cluster.call(400ms) == "2");
 }
 
 TEST_CASE("calls: a response is discarded if its replica has released the shard meanwhile") {
@@ -132,6 +139,7 @@ TEST_CASE("remote reads: an actor's read is pending until the page is there, als
 
   const auto replicas = std::exchange(cluster.reachable, {});
   CHECK(is_pending(read().error()));
+  run_for(cluster.time, 3s);
   CHECK(is_pending(read().error()));
   CHECK(wake_ups == 0);
   cluster.reachable = replicas;

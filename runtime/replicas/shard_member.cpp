@@ -235,10 +235,12 @@ void shard_member::on_content(node_id from, replication::body what) {
 }
 
 result<void> shard_member::admit(const entity_key& who) {
+  // The sender has the type. A permanent rejection would make sagas compensate during a rolling deployment.
   if (!around_.types.contains(who.type()))
-    return failure(error_kind::not_found, "unknown_type",
-                   "there is no aggregate type '" + std::string(who.type()) + "' on the node that leads its shard",
-                   "type");
+    return failure(error{error_kind::unavailable, "definitions_differ",
+                         "the node that leads this shard has no aggregate type '" + std::string(who.type()) +
+                             "'; give all nodes the same program, Lua files and handlers",
+                         "shard " + std::to_string(shard_.value), 1000});
   if (!replica_.serving() || stopping_ || place_.integrity.is_quarantined()) return failure(not_leader());
   if (around_.measured.in_flight.add(1) <= around_.bounds.in_flight_per_shard_max) return {};
   around_.measured.in_flight.add(-1);

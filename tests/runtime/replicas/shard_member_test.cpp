@@ -199,12 +199,12 @@ TEST_CASE("member: who does not lead refuses, so that nothing was done, and says
   CHECK(follower.measured.in_flight.value() == 0);
 }
 
-TEST_CASE("member: a type that the leader does not know, and a name that is none, are the asker's fault") {
+TEST_CASE("member: a type that the leader lacks is unavailable, and a malformed name is invalid") {
   member_world world;
   world.settle();
   auto& leader = world.leader();
-  CHECK(failure_of(world, leader, ask("default/tally/a")).code == "unknown_type");
-  CHECK(failure_of(world, leader, frames::look{1, "default/tally/a", 100}).code == "unknown_type");
+  CHECK(failure_of(world, leader, ask("default/tally/a")).kind == "unavailable");
+  CHECK(failure_of(world, leader, frames::look{1, "default/tally/a", 100}).code == "definitions_differ");
   CHECK(failure_of(world, leader, ask("nonsense")).kind == "invalid");
   CHECK(failure_of(world, leader, frames::look{1, "nonsense", 100}).kind == "invalid");
   CHECK(leader.measured.in_flight.value() == 0);

@@ -87,7 +87,7 @@ class PlacementTest(unittest.TestCase):
         self.assertGreater(whole_bytes, 120 * PIECE_BYTES)
         self.assertIn("stored on 4 of 4 nodes", self.admin(a, "copies"))
         self.admin(a, "copies", "some", code=2)
-        self.assertIn("every node stores all shards", self.admin(a, "rebalance", "--by-size", code=1))
+        self.assertIn("every node stores all shards", self.admin(a, "rebalance", "--by-size", code=2))
         self.admin(d, "usage")
         self.assertTrue((d.folder / "data/usage-history").exists())
 

@@ -190,6 +190,7 @@ decision on(const state& now, const remove& wish, const context& about) {
     return rejected("too_few_nodes", "no other node can take over the shards that " + wish.name + " leads");
   story of(now, about.now);
   of.add(stood{who->id, standing::leaving, about.now});
+  if (now.partial && !now.balancing) of.add(balancing{true, about.now});
   return std::move(of).end();
 }
 

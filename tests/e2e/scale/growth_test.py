@@ -193,7 +193,11 @@ class GrowthTest(unittest.TestCase):
             votes = {node["name"]: node["votes"] for node in report["nodes"]}
             return not report["problems"] and set(votes) == names and max(votes.values()) - min(votes.values()) <= 1
 
-        eventually(f"the shards are spread over {sorted(names)}", is_placed, PATIENCE_S, 0.2)
+        try:
+            eventually(f"the shards are spread over {sorted(names)}", is_placed, PATIENCE_S, 0.2)
+        except AssertionError as failure:
+            failure.add_note(json.dumps(self.cluster.report()))
+            raise
         self.await_progress()
 
     def grow(self, names: str) -> None:

@@ -224,6 +224,8 @@ class change_operation final : public admin::operation {
 
   result<json::object> run(const json::object& given, const admin::running& now) override {
     BV_ASSIGN(const auto asked, read_arguments(given, what_.takes));
+    // The checks need the members, which a node that has just started does not know yet.
+    static_cast<void>(of_.members()->wait([](const auto& view) { return view.version > 0; }, now.stop, 10s));
     const auto seen = placement_meter::survey(of_);
     BV_ASSIGN(const auto command, asked.by_size ? rebalance_by_size(seen) : what_.command(asked, seen.cluster));
     BV_ASSIGN(const auto planned, plan(command, seen));

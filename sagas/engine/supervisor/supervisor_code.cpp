@@ -14,7 +14,7 @@
 namespace bv::sagas {
 
 struct supervisor::code_attempt {
-  std::shared_ptr<const workflow> function;
+  const workflow* function = nullptr;  ///< not owned: the attempt may be destroyed on a thread of the workflow
   code_request request;
   call_ticket ticket;
   position step;
@@ -32,7 +32,7 @@ void supervisor::ask_code(const branch& one) {
   const auto& plan = working_.history[working_.current].plan;
   const auto index = call_index(one.number);
   const auto attempt = std::make_shared<code_attempt>(
-      code_attempt{.function = definition_->function,
+      code_attempt{.function = definition_->function.get(),
                    .request = {.name = one.asked.name,
                                .call = index,
                                .compensation = is_compensation(one),

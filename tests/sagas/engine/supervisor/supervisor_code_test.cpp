@@ -32,13 +32,28 @@ struct code_world {
     function->owner = this;
     auto made = workflow_of("import", {});
     made.function = function;
+    observed = function;
     return made;
   }
 
   std::function<result<code_progress>(const code_request&)> respond;
   std::vector<code_request> requests;
+  std::weak_ptr<const workflow> observed;
   saga_world world;
 };
+
+// A remote workflow owns the threads that run its callbacks. If a callback were its last owner, a thread would join itself.
+TEST_CASE("code steps: a pending request does not own its workflow") {
+  code_world code({});
+  long owners_while_pending = 0;
+  code.respond = [&](const code_request&) {
+    owners_while_pending = code.observed.use_count();
+    return code_progress{.has_ended = true};
+  };
+  code.world.run_for(10s);
+  REQUIRE(code.requests.size() == 1);
+  CHECK(owners_while_pending == code.observed.use_count());
+}
 
 TEST_CASE("code steps: an attempt whose heartbeats stop is retried from its last details, under the same key") {
   code_world code({.heartbeat_timeout = 5s});

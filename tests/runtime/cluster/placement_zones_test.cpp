@@ -215,7 +215,7 @@ TEST_CASE("placement: a rebalance by size relieves the fullest node, and keeps c
     const auto before = fullest();
     REQUIRE(cluster.run(cmd));
     CHECK(fullest() <= before);
-    CHECK(fullest() <= 64'000 * 3 / zones.size() + 1000);
+    CHECK(fullest() <= std::size_t{64'000} * 3 / zones.size() + 1000);
     CHECK(cluster.is_spread());
     CHECK(cluster.gap(false) <= 1);
     CHECK(cluster.gap(true) <= 1);

@@ -133,6 +133,10 @@ void authenticator::complete(login admitted, login_handler done) const {
   kind->admit(door_, std::move(admitted), std::move(done));
 }
 
+void authenticator::stop_services() {
+  for (const auto& service : services_) service->stop();
+}
+
 void authenticator::measure(edge::metrics& page) const {
   for (const auto& service : services_) service->measure(page);
 }

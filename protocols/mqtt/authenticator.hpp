@@ -28,6 +28,7 @@ class authenticator {
   void serve_will(std::string_view tenant, const broker::sequenced& will, bool in_order, completion done) const;
   /// Adds the metrics of the topic services.
   void measure(edge::metrics& page) const;
+  void stop_services();
 
  private:
   class access;

@@ -84,6 +84,7 @@ class service final : public edge::service {
     if (listener_) thread_->run([this] { listener_.reset(); });
     forwarded_.reset();
     if (thread_) thread_->stop();
+    if (access_) access_->stop_services();
   }
 
   void measure(edge::metrics& page) const override {

@@ -69,6 +69,10 @@ class topic_service {
  public:
   virtual ~topic_service() = default;
 
+  /// Ends the service's own threads. It is called, possibly more than once, after the server's thread has ended and
+  /// before the log is closed.
+  virtual void stop() {}
+
   /// route::broker if it does not handle messages to this topic. With route::both, they also reach subscribers, and
   /// need the permission to publish.
   [[nodiscard]] virtual route route_of(std::string_view /*topic*/) const { return route::broker; }

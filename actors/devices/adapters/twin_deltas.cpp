@@ -212,6 +212,8 @@ class twin_deltas final : public topic_service {
     request_all(door_, sender_, subscriber, std::nullopt, std::move(done));
   }
 
+  void stop() override { follower_.stop(); }
+
  private:
   /// After an error the same events are read again, and the other shards continue.
   duration follow() {

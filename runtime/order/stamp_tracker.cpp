@@ -118,6 +118,10 @@ stamp_tracker::wait_handle stamp_tracker::when_committed(std::vector<storage::lo
       std::move(done));
 }
 
+stamp_tracker::wait_handle stamp_tracker::when_causal(callback done) {
+  return wait([this] { return causal_; }, std::move(done));
+}
+
 stamp_tracker::wait_handle stamp_tracker::when_open(callback done) {
   return wait([this] { return newest_ > closed_locked(); }, std::move(done));
 }

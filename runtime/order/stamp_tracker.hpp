@@ -63,6 +63,8 @@ class stamp_tracker {
   /// When no batch stamped up to `time` is in flight on this node.
   [[nodiscard]] wait_handle when_settled(timestamp time, callback done);
   [[nodiscard]] wait_handle when_committed(std::vector<storage::log_index> indexes, callback done);
+  /// When every connected node stamps its batches.
+  [[nodiscard]] wait_handle when_causal(callback done);
   /// When a batch is committed whose stamp is not closed.
   [[nodiscard]] wait_handle when_open(callback done);
 

@@ -130,6 +130,7 @@ class projection_runner final : public yielding_actor {
   std::deque<waiting_query> queries_;  ///< of a remote read model or from other nodes, oldest first
   bool checks_queries_ = false;
   stamp_tracker::wait_handle closing_;
+  stamp_tracker::wait_handle upgrade_;  ///< for the moment from which a misordered table can be rebuilt
   std::optional<log_waker> waker_;
 };
 

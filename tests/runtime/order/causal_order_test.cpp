@@ -133,6 +133,25 @@ TEST_CASE("causal order: read models continue during a rolling upgrade, and agre
   CHECK(cluster.errors.empty());
 }
 
+TEST_CASE("causal order: an idle read model is rebuilt when the last earlier node leaves") {
+  skewed_cluster cluster(1);
+  auto& earlier = cluster.members[2];
+  earlier.hello.feature_level = level_of(runtime::feature::causal_order) - 1;
+  cluster.start_all();
+  // A change of leader wakes every read model, so the earlier node must lead no shard when it leaves.
+  cluster.crash(earlier);
+  cluster.pass(5s);
+  cluster.start(earlier);
+  cluster.run_until([&] { return !cluster.members[0].node->closed_cut().causal; });
+  for (int i = 0; i < 20; ++i) REQUIRE(cluster.add(cluster.members[0]));
+  cluster.pass(100ms);
+  REQUIRE(sequence_of(*cluster.members[0].node) != counted_to(20));
+
+  cluster.crash(earlier);
+  cluster.pass(5s);
+  CHECK(sequence_of(*cluster.members[0].node) == counted_to(20));
+}
+
 TEST_CASE("causal order: one clock that is a year ahead does not move the stamps there") {
   skewed_cluster cluster(1);
   cluster.start_all();

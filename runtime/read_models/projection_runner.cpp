@@ -82,7 +82,6 @@ caf::behavior projection_runner::make_behavior() {
 void projection_runner::on_exit() {
   waker_.reset();
   closing_.reset();
-  upgrade_.reset();
   served_->connect(nullptr);
   for (const auto& query : std::exchange(queries_, {}))
     query.done(failure(error_kind::unavailable, "stopping", "the node is stopping"));
@@ -271,8 +270,7 @@ result<projection_track::outcome> projection_runner::advance() {
             "the read model " + rules_->name() + misordered_note});
     BV_TRY(rebuild());
   }
-  if (closed == end_of_time && (serving_->misordered() || building_))
-    upgrade_ = stamps_.when_causal(waker_->callback());
+  if (closed == end_of_time && (serving_->misordered() || building_)) wake_when_causal();
   if (!is_served_tagged_ && needs_tags()) BV_TRY(rebuild());
   if (!building_) return served;
   BV_ASSIGN(auto built, building_->advance(closed, bounds_.log_page_size_bytes_max));

@@ -87,6 +87,7 @@ class projection_runner final : public yielding_actor {
   bool skips(const logged_event& event);
   bool resumed();
   void wait_until_closed(timestamp time);
+  void wake_when_causal() { upgrade_ = stamps_.when_causal(waker_->callback()); }
   void fail(const error& why);
   void stumble(const error& why);
   void publish();

@@ -134,7 +134,7 @@ void authenticator::complete(login admitted, login_handler done) const {
 }
 
 void authenticator::stop_services() {
-  for (const auto& service : services_) service->stop();
+  for (const auto& service : services_) service->on_server_stopped();
 }
 
 void authenticator::measure(edge::metrics& page) const {

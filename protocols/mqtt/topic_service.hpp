@@ -71,7 +71,7 @@ class topic_service {
 
   /// Ends the service's own threads. It is called, possibly more than once, after the server's thread has ended and
   /// before the log is closed.
-  virtual void stop() {}
+  virtual void on_server_stopped() {}
 
   /// route::broker if it does not handle messages to this topic. With route::both, they also reach subscribers, and
   /// need the permission to publish.

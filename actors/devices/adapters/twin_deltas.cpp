@@ -212,7 +212,7 @@ class twin_deltas final : public topic_service {
     request_all(door_, sender_, subscriber, std::nullopt, std::move(done));
   }
 
-  void stop() override { follower_.stop(); }
+  void on_server_stopped() override { follower_.stop(); }
 
  private:
   /// After an error the same events are read again, and the other shards continue.

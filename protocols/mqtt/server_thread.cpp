@@ -7,6 +7,13 @@
 
 namespace bv::mqtt {
 
+void block_sigpipe() {
+  sigset_t blocked;
+  sigemptyset(&blocked);
+  sigaddset(&blocked, SIGPIPE);
+  pthread_sigmask(SIG_BLOCK, &blocked, nullptr);
+}
+
 struct server_thread::gate {
   std::mutex guard;
   boost::asio::io_context* io = nullptr;  ///< null once the thread has ended
@@ -24,11 +31,7 @@ server_thread::server_thread(server_environment env, server_counters& counts, st
   env.uptime = [] { return std::chrono::steady_clock::now().time_since_epoch(); };
   server_.emplace(std::move(env), counts);
   thread_ = std::thread([this] {
-    // OpenSSL writes to sockets without MSG_NOSIGNAL.
-    sigset_t blocked;
-    sigemptyset(&blocked);
-    sigaddset(&blocked, SIGPIPE);
-    pthread_sigmask(SIG_BLOCK, &blocked, nullptr);
+    block_sigpipe();
     schedule_tick();
     io_.run();
   });

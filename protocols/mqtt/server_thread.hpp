@@ -13,6 +13,9 @@
 
 namespace bv::mqtt {
 
+/// For a thread that writes to sockets, because OpenSSL does so without MSG_NOSIGNAL.
+void block_sigpipe();
+
 /// Carries one connection's bytes. Server's thread only.
 class transport {
  public:

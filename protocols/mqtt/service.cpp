@@ -1,11 +1,14 @@
 // Connects the MQTT server to a running node: its port, its links to other nodes, its topic services and its metrics.
 #include "protocols/mqtt/service.hpp"
 
+#include <list>
 #include <random>
 
 #include "protocols/http/places.hpp"
 #include "protocols/mqtt/authenticator.hpp"
+#include "protocols/mqtt/client_query.hpp"
 #include "protocols/mqtt/contract_topics.hpp"
+#include "protocols/mqtt/domain/rules/stored_rows.hpp"
 #include "protocols/mqtt/settings.hpp"
 #include "protocols/mqtt/tcp_listener.hpp"
 #include "protocols/mqtt/websocket_endpoint.hpp"
@@ -31,7 +34,8 @@ server_options options_of(const settings& own) {
           .keep_alive_s_max = own.keep_alive_s_max,
           .queue_age_max = std::chrono::seconds{own.queue_age_s_max},
           .queue_bytes_max = own.queue_bytes_max,
-          .all_queues_bytes_max = own.all_queues_bytes_max};
+          .all_queues_bytes_max = own.all_queues_bytes_max,
+          .partitions = own.partitions};
 }
 
 /// Clients decide how often they fail, so only some of their failures are logged.
@@ -57,6 +61,10 @@ class service final : public edge::service {
 
   result<void> equip(edge::node_behind& node, edge::door_options&) override {
     node.mqtt_extensions = &extensions_;
+    rows_ = node.find_view(rows_model);
+    const auto clients = make_client_query(thread_, rows_);
+    std::ranges::replace(node.queries, &clients->contract(), clients,
+                         [](const auto& query) { return &query->contract(); });
     node_.emplace(node);
     return {};
   }
@@ -72,8 +80,9 @@ class service final : public edge::service {
     };
     BV_ASSIGN(forwarded_, node_->ephemeral->subscribe("mqtt/" + node_->name, on_forwarded));
     env_.log("serving MQTT", {{"address", opened.address}, {"tls", opened.certificate ? "true" : "false"}});
-    thread_->run(
-        [&] { listener_.emplace(*thread_, std::move(opened.socket), std::move(opened.certificate), env_.watch); });
+    thread_->run([&, loops = start_loops(own)] {
+      listener_.emplace(*thread_, loops, std::move(opened.socket), std::move(opened.certificate), env_.watch);
+    });
     if (!env_.http || !own.websocket) return {};
     return env_.http->routes.add(http::method::get, "/mqtt", make_websocket_endpoint(*thread_, door.callers()));
   }
@@ -84,6 +93,7 @@ class service final : public edge::service {
     if (listener_) thread_->run([this] { listener_.reset(); });
     forwarded_.reset();
     if (thread_) thread_->stop();
+    loops_.clear();
     if (access_) access_->stop_services();
   }
 
@@ -98,8 +108,9 @@ class service final : public edge::service {
     gauge("mqtt_connections_open", counts_.connections_open, "Open connections.");
     gauge("mqtt_sessions", counts_.sessions, "Sessions in the cluster, of the tenants that this node has served.");
     gauge("mqtt_retained_messages", counts_.retained, "Retained messages of those tenants.");
-    gauge("mqtt_state_bytes", counts_.state_bytes, "Sessions and retained messages of the largest tenant.");
+    gauge("mqtt_state_bytes", counts_.state_bytes, "The sessions in memory of the fullest partition.");
     gauge("mqtt_queue_bytes", counts_.queue_bytes, "Memory of queued messages.");
+    gauge("mqtt_stored_queue_bytes", counts_.stored_queue_bytes, "Queued messages on disk.");
     total("mqtt_connections_total", counts_.connects, "Connections accepted.");
     total("mqtt_connections_rejected_total", counts_.connects_rejected, "Connections rejected before the CONNACK.");
     total("mqtt_connections_failed_total", counts_.connections_failed, "Connections that the node closed.");
@@ -113,14 +124,28 @@ class service final : public edge::service {
     total("mqtt_messages_expired_total", counts_.expired, "Messages that expired before they were sent.");
     total("mqtt_sessions_discarded_total", counts_.sessions_discarded,
           "Sessions ended because their queue exceeded a limit.");
+    total("mqtt_queue_drops_total", counts_.queue_drops, "Messages that a queue dropped at its size or age limit.");
+    total("mqtt_messages_not_retained_total", counts_.not_retained,
+          "Messages that exceeded their publisher's quota for retained messages.");
+    total("mqtt_partition_full_total", counts_.state_full, "Connections rejected because their partition was full.");
   }
 
  private:
+  /// With more than two threads, the broker needs all of its own.
+  std::vector<socket_loop*> start_loops(const settings& own) {
+    const std::size_t threads =
+        own.threads > 0 ? own.threads : std::clamp(std::thread::hardware_concurrency(), 1U, 16U);
+    std::vector<socket_loop*> loops(threads <= 2 ? 1 : 0, nullptr);
+    while (loops_.size() + 1 < threads) loops.push_back(&loops_.emplace_back(*thread_));
+    return loops;
+  }
+
   server_environment server_environment_of(const settings& own) {
     std::random_device entropy;
     return {.entities = node_->entities,
             .log = node_->events,
             .clock = clock_,
+            .rows = rows_,
             .forward = [channel = node_->ephemeral](
                            std::string_view node,
                            bytes_view data) { static_cast<void>(channel->publish("mqtt/" + std::string(node), data)); },
@@ -145,12 +170,14 @@ class service final : public edge::service {
   const edge::environment env_;
   const runtime::system_clock clock_;
   std::optional<edge::node_behind> node_;
+  std::shared_ptr<const runtime::projection_view> rows_;
   server_counters counts_;
   log_budget warnings_, client_errors_;
   std::uint16_t port_ = 0;
   extensions extensions_;
   std::optional<authenticator> access_;
   std::optional<server_thread> thread_;
+  std::list<socket_loop> loops_;
   std::optional<tcp_listener> listener_;
   runtime::ephemeral_channel::subscription forwarded_;
 };

@@ -20,24 +20,36 @@ constexpr std::size_t idle_read_bytes = 128, busy_read_bytes_min = 1024, busy_re
 constexpr std::chrono::seconds linger_time{2};
 constexpr int accepted_at_once_max = 256;
 
-class tcp_transport final : public transport, public std::enable_shared_from_this<tcp_transport> {
+/// `Client` is a connection on the server's thread, or its proxy on another loop.
+template <class Client>
+class tcp_transport final : public transport, public std::enable_shared_from_this<tcp_transport<Client>> {
  public:
-  tcp_transport(server_thread& home, int socket, openssl::session tls)
-      : home_(home), socket_(home.io(), socket, std::move(tls)) {}
+  tcp_transport(boost::asio::io_context& io, int socket, openssl::session tls)
+      : io_(io), socket_(io, socket, std::move(tls)) {}
 
-  void start(std::string address) {
-    peer from{std::move(address), transport_proof{[this] { return socket_.certified(); }}};
-    from.prefix = edge::throttle::party_at(from.address);
-    client_.emplace(home_.host(), std::move(from), [this] { advance(); });
+  void start(server_thread& home, peer from, edge::lease place) {
+    home_ = &home;
+    home.add(this->shared_from_this(), std::move(place));
+    from.proof = transport_proof{[this] { return socket_.certified(); }};
+    client_.emplace(home.host(), std::move(from), [this] { advance(); });
     read();
+  }
+
+  /// It keeps itself alive until it is aborted.
+  void start(std::shared_ptr<socket_loop::channel> channel) {
+    client_.emplace(
+        std::move(channel), [this] { return socket_.certified(); }, [this] { advance(); },
+        [self = this->shared_from_this()] { self->abort(); });
+    advance();
   }
 
   void abort() override {
     if (!client_) return;
+    const auto self = this->shared_from_this();
     linger_.reset();
     socket_.close();
     client_.reset();
-    home_.remove(shared_from_this());
+    if (home_) home_->remove(self);
   }
 
  private:
@@ -55,8 +67,8 @@ class tcp_transport final : public transport, public std::enable_shared_from_thi
   }
 
   void abort_after(duration delay) {
-    linger_ = std::make_unique<boost::asio::steady_timer>(home_.io(), delay);
-    linger_->async_wait([self = shared_from_this()](const boost::system::error_code& cancelled) {
+    linger_ = std::make_unique<boost::asio::steady_timer>(io_, delay);
+    linger_->async_wait([self = this->shared_from_this()](const boost::system::error_code& cancelled) {
       if (!cancelled) self->abort();
     });
   }
@@ -66,7 +78,7 @@ class tcp_transport final : public transport, public std::enable_shared_from_thi
     const auto size = wanted < busy_read_bytes_min ? idle_read_bytes : std::min(wanted, busy_read_bytes);
     if (buffer_.size() != size) bytes(size, '\0').swap(buffer_);
     reading_ = true;
-    socket_.read(buffer_, [self = shared_from_this()](std::size_t count) { self->on_read(count); });
+    socket_.read(buffer_, [self = this->shared_from_this()](std::size_t count) { self->on_read(count); });
   }
 
   void on_read(std::size_t count) {
@@ -75,7 +87,8 @@ class tcp_transport final : public transport, public std::enable_shared_from_thi
     last_read_bytes_ = count == buffer_.size() ? 8 * count : count;
     input_ended_ = count == 0;
     input_ended_ ? client_->end_input() : client_->receive({buffer_.data(), count});
-    if (client_->closed() && finished_) advance();
+    // A connection asks for more when it has processed the input. A proxy collects it meanwhile.
+    if (!home_ || (client_->closed() && finished_)) advance();
   }
 
   void write() {
@@ -91,16 +104,17 @@ class tcp_transport final : public transport, public std::enable_shared_from_thi
       sent_bytes_ += count;
       blocked_ = count == 0;
       if (blocked_)
-        socket_.when_writable([self = shared_from_this()](bool writable) {
+        socket_.when_writable([self = this->shared_from_this()](bool writable) {
           self->blocked_ = false;
           writable && self->client_ ? self->advance() : self->abort();
         });
     }
   }
 
-  server_thread& home_;
+  boost::asio::io_context& io_;
+  server_thread* home_ = nullptr;  ///< null on another loop
   http::client_socket socket_;
-  std::optional<connection> client_;
+  std::optional<Client> client_;
   std::unique_ptr<boost::asio::steady_timer> linger_;
   bytes buffer_, sending_;
   std::size_t last_read_bytes_ = 0, sent_bytes_ = 0;
@@ -109,9 +123,10 @@ class tcp_transport final : public transport, public std::enable_shared_from_thi
 
 }  // namespace
 
-tcp_listener::tcp_listener(server_thread& home, edge::listening_socket socket,
+tcp_listener::tcp_listener(server_thread& home, std::vector<socket_loop*> loops, edge::listening_socket socket,
                            std::shared_ptr<tls::server_certificate> certificate, edge::server_watch* watch)
     : home_(home),
+      loops_(std::move(loops)),
       socket_(std::move(socket)),
       certificate_(std::move(certificate)),
       watch_(watch),
@@ -133,9 +148,15 @@ void tcp_listener::on_connection(int socket, const sockaddr_storage& from) {
   }
   const int enabled = 1;
   ::setsockopt(socket, SOL_SOCKET, SO_KEEPALIVE, &enabled, sizeof enabled);  // for clients without a keep-alive
-  const auto client = std::make_shared<tcp_transport>(home_, socket, certificate_ ? certificate_->accept() : nullptr);
-  home_.add(client, *std::move(place));
-  client->start(std::move(address));
+  peer client{.address = address, .prefix = edge::throttle::party_at(address)};
+  auto tls = certificate_ ? certificate_->accept() : nullptr;
+  auto* const loop = loops_[accepted_++ % loops_.size()];
+  if (!loop)
+    return std::make_shared<tcp_transport<connection>>(home_.io(), socket, std::move(tls))
+        ->start(home_, std::move(client), *std::move(place));
+  boost::asio::post(loop->io(),
+                    [remote = std::make_shared<tcp_transport<socket_loop::proxy>>(loop->io(), socket, std::move(tls)),
+                     channel = loop->open(std::move(client), *std::move(place))] { remote->start(channel); });
 }
 
 }  // namespace bv::mqtt

@@ -10,7 +10,7 @@
 #include "protocols/edge/metrics.hpp"
 #include "protocols/edge/rights/caller.hpp"
 #include "protocols/edge/spans/request_span.hpp"
-#include "protocols/mqtt/domain/server/client_access.hpp"
+#include "protocols/mqtt/domain/broker/client_access.hpp"
 
 namespace bv::mqtt {
 

@@ -117,13 +117,17 @@ class mqtt_conversation final : public websocket::conversation {
 
 class websocket_endpoint final : public http::endpoint {
  public:
-  websocket_endpoint(server_thread& home, const edge::credentials& callers) : home_(home), callers_(callers) {}
+  websocket_endpoint(server_thread& home, const edge::credentials& callers)
+      : home_(home),
+        callers_(callers),
+        message_size_bytes_max_(
+            std::max<std::size_t>(std::size_t{2} << 20U, home.host().env().options.packet_size_bytes_max)) {}
 
   std::string_view media_type() const override { return {}; }
   std::string_view wire() const override { return wire_name; }
 
   void serve(const http::call& call) const override {
-    constexpr websocket::settings limits{.message_size_bytes_max = std::size_t{2} << 20U};
+    const websocket::settings limits{.message_size_bytes_max = message_size_bytes_max_};
     const bool is_v3_1 = call.asked.headers.get("Sec-WebSocket-Protocol") == "mqttv3.1";
     websocket::open(call, callers_, limits, {is_v3_1 ? "mqttv3.1" : "mqtt", wire_name},
                     [&home = home_](std::shared_ptr<websocket::outlet> out, websocket::visitor visitor) {
@@ -134,6 +138,7 @@ class websocket_endpoint final : public http::endpoint {
  private:
   server_thread& home_;
   const edge::credentials& callers_;
+  const std::size_t message_size_bytes_max_;
 };
 
 }  // namespace

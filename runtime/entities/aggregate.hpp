@@ -146,6 +146,10 @@ class aggregate_type {
   /// Whether the entity may be removed without a trace (storage/expiry.hpp). Once true, it must stay true until the
   /// entity's next record.
   virtual result<bool> may_expire(const entity_state&, timestamp /*now*/, const state_reader&) const { return false; }
+  /// For retention_rule::awaits_release: the version after which the entity still needs its events, because a read
+  /// model that holds a part of its state is built from them. Nothing if it needs none.
+  virtual std::optional<std::uint64_t> needs_events_after(const entity_state&) const { return std::nullopt; }
+
   /// What a view without the state reports; by default `ended`.
   virtual process_phase phase(const entity_state& state) const;
 

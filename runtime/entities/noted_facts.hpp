@@ -25,6 +25,10 @@ class noted_facts final : public facts {
     if (reads.has_missed()) throw row_not_in_memory();
     return row;
   }
+  const projection_view* own_shard_rows(std::string_view projection, const entity_key& entity) const override {
+    looked_up_ = true;
+    return known_.own_shard_rows(projection, entity);
+  }
   std::shared_ptr<const void> find_cached(std::string_view key) const override { return known_.find_cached(key); }
   void cache(std::string_view key, const std::shared_ptr<const void>& value) const override {
     known_.cache(key, value);

@@ -29,6 +29,8 @@ struct retention_rule {
   /// as `overloaded`, the next round tries again.
   bytes before_state = {};
   bool built_in = false;  ///< declared by a domain; the application sets it
+  /// A state replaces only the records that it has released: see aggregate_type::needs_events_after().
+  bool awaits_release = false;
 
   friend bool operator==(const retention_rule&, const retention_rule&) = default;
 };

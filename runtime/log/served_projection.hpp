@@ -28,6 +28,8 @@ class row_source {
                             const row_visitor& visit) const = 0;
   virtual void expect(bytes key) const = 0;
   [[nodiscard]] virtual bool is_partial() const = 0;
+  /// Whether the rows of the entity's shard are on this node.
+  [[nodiscard]] virtual bool has_rows_of(const entity_key&) const = 0;
 };
 
 /// The served side of a projection, shared by its runner and the readers. Threads: any.

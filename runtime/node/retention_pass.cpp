@@ -16,11 +16,6 @@ namespace {
 
 using storage::log_index;
 
-/// See shard::record_state().
-log_index earlier_state_of(const storage::record_view& record) {
-  return log_index{record.state.empty() || record.reply.empty() ? 0 : storage::decoder(record.reply).varint()};
-}
-
 std::string cursor_name_of(const retention_rule& rule) {
   return rule.name.empty() ? rule.type : rule.type + "/" + rule.name;
 }
@@ -148,7 +143,10 @@ result<log_index> retention_pass::state_of(const storage::record_view& record) {
 /// A state that has later records is replaced too, so the cursor passes only states without any.
 result<retention_pass::standing> retention_pass::standing_of(const storage::record_view& record, log_index index) {
   BV_ASSIGN(const auto state, state_of(record));
-  if (state > index) return standing::replaced;
+  if (state > index) {
+    BV_ASSIGN(const bool released, releases(state, record));
+    return released ? standing::replaced : standing::needs_state;
+  }
   if (state < index || record.state.empty()) return standing::needs_state;
   BV_ASSIGN(const auto entity, entity_key::parse(record.entity));
   BV_ASSIGN(const auto row, around_.store.derived->find(around_.shard, entity));
@@ -206,14 +204,28 @@ result<bool> retention_pass::settled(log_index state) {
   return false;
 }
 
-result<std::optional<log_index>> retention_pass::link_of_state(log_index index, bytes_view entity) {
+retention_pass::state_link retention_pass::link_in(const storage::record_view& record) {
+  state_link link;
+  storage::decoder fields(record.state.empty() ? bytes_view() : record.reply);
+  if (!fields.rest.empty()) link.earlier = log_index{fields.varint()};
+  if (!fields.rest.empty()) link.released_version = fields.varint();
+  return link;
+}
+
+result<bool> retention_pass::releases(log_index state, const storage::record_view& record) {
+  if (!around_.rule.awaits_release || record.event_count == 0 || mutated("needed-events-dropped")) return true;
+  BV_ASSIGN(const auto link, link_of_state(state, record.entity));
+  return link && record.version <= link->released_version;
+}
+
+result<std::optional<retention_pass::state_link>> retention_pass::link_of_state(log_index index, bytes_view entity) {
   const auto [known, is_new] = links_.try_emplace({index, bytes(entity)});
   if (!is_new) return known->second;
   BV_ASSIGN(const auto page, read_page(*around_.store.log, around_.shard, log_index{index.value - 1}, index, 1));
   auto& link = known->second;
   for (const auto& batch : page)
     BV_TRY(visit_batch_records(batch.data, [&](const auto& record, const auto&) -> result<void> {
-      if (record.entity == entity && !record.state.empty()) link = earlier_state_of(record);
+      if (record.entity == entity && !record.state.empty()) link = link_in(record);
       return {};
     }));
   return link;
@@ -225,9 +237,10 @@ result<log_index> retention_pass::settled_state_after(const storage::record_view
   BV_ASSIGN(const bool is_settled, settled(newest));
   if (is_settled) return newest;
   BV_ASSIGN(const auto link, link_of_state(newest, record.entity));
-  if (!link || *link <= index || mutated("retention-waits-for-newest-state")) return log_index{};
-  BV_ASSIGN(const bool link_is_settled, settled(*link));
-  return link_is_settled ? *link : log_index{};
+  if (!link || link->earlier <= index || mutated("retention-waits-for-newest-state")) return log_index{};
+  BV_ASSIGN(const bool link_is_settled, settled(link->earlier));
+  BV_ASSIGN(const bool released, releases(link->earlier, record));
+  return link_is_settled && released ? link->earlier : log_index{};
 }
 
 result<bool> retention_pass::prepare_drop(const storage::log_entry& batch, log_index cursor, drop_work& work) {
@@ -237,10 +250,10 @@ result<bool> retention_pass::prepare_drop(const storage::log_entry& batch, log_i
     if (!states.contains(record.entity)) {
       BV_ASSIGN(const auto stands, standing_of(record, batch.index));
       // The state before this one stayed if it was current when the cursor passed it.
-      const auto earlier = earlier_state_of(record);
+      const auto earlier = link_in(record).earlier;
       const bool is_passed = earlier.value > 0 && earlier <= cursor && !mutated("passed-state-kept");
       BV_ASSIGN(const auto passed_state,
-                is_passed ? link_of_state(earlier, record.entity) : std::optional<log_index>{});
+                is_passed ? link_of_state(earlier, record.entity) : std::optional<state_link>{});
       if (stands == standing::is_current_state && !passed_state) return true;
       BV_ASSIGN(const auto state,
                 stands == standing::needs_state ? log_index{} : settled_state_after(record, batch.index));

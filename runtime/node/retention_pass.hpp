@@ -75,6 +75,11 @@ class retention_pass {
   enum class standing : std::uint8_t { replaced, is_current_state, needs_state };
   /// By entity, the batch of the state that replaces its records.
   using replacements = std::map<bytes, storage::log_index, std::less<>>;
+  /// What a state record says besides the state. See shard::write_state().
+  struct state_link {
+    storage::log_index earlier;                   ///< the entity's state before it; 0 if it has no link
+    std::uint64_t released_version = UINT64_MAX;  ///< the entity needs its events after this one
+  };
   struct drop_work {
     std::map<storage::log_index, replacements> batches;  ///< of the page, and earlier ones with a replaced state
     replacements with_waypoints;
@@ -87,8 +92,11 @@ class retention_pass {
   result<standing> standing_of(const storage::record_view& record, storage::log_index index);
   result<timestamp> written_at(storage::log_index index);
   result<bool> settled(storage::log_index state);
-  /// The entity's state record in that batch links to its state before; 0 if not. Nothing if there is no such record.
-  result<std::optional<storage::log_index>> link_of_state(storage::log_index index, bytes_view entity);
+  static state_link link_in(const storage::record_view& record);
+  /// Nothing if that batch has no state of the entity.
+  result<std::optional<state_link>> link_of_state(storage::log_index index, bytes_view entity);
+  /// Whether the state in that batch, which is later than the record, allows the rule to drop it.
+  result<bool> releases(storage::log_index state, const storage::record_view& record);
   /// The batch of a settled state that is later than `index`; 0 if there is none yet.
   result<storage::log_index> settled_state_after(const storage::record_view& record, storage::log_index index);
   /// Adds what has to go with the batch's records to `work`. False if the batch has to wait.
@@ -104,7 +112,7 @@ class retention_pass {
   bool must_flush_ = false;       ///< a state is old enough, but a crash could lose its position
   std::map<bytes, storage::log_index, std::less<>> states_;  ///< by entity, for the current page
   std::map<storage::log_index, timestamp> state_times_;
-  std::map<std::pair<storage::log_index, bytes>, std::optional<storage::log_index>> links_;  ///< of this page
+  std::map<std::pair<storage::log_index, bytes>, std::optional<state_link>> links_;  ///< of this page
   std::set<entity_key> requested_;  ///< the states that the last look asked for
 };
 

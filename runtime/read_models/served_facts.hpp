@@ -52,6 +52,12 @@ class served_facts final : public facts {
     return std::nullopt;
   }
 
+  const projection_view* own_shard_rows(std::string_view projection, const entity_key& entity) const override {
+    const auto served = by_name.find(projection);
+    const auto source = served == by_name.end() ? nullptr : served->second->source();
+    return source && source->has_rows_of(entity) ? served->second.get() : nullptr;
+  }
+
   /// Beyond this, the value that was cached first is dropped.
   static constexpr std::size_t cached_values_max = 64;
 

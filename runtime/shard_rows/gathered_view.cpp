@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "runtime/shard_of.hpp"
 #include "runtime/shard_rows/tagged_rows.hpp"
 
 namespace bv::runtime {
@@ -148,6 +149,10 @@ gathered_view::gathered_view(environment env, std::shared_ptr<storage::table> ta
 
 result<void> gathered_view::check_valid() const {
   return *is_retired_ ? failure(rows_are_moving(env_.model)) : result<void>();
+}
+
+bool gathered_view::has_rows_of(const entity_key& entity) const {
+  return ready_[shard_of(entity, ready_.size()).value];
 }
 
 row_request gathered_view::request() const { return {.model = env_.model, .size_bytes_max = row_response_bytes_max}; }

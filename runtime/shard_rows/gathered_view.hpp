@@ -32,6 +32,7 @@ class gathered_view final : public row_source {
                     const row_visitor& visit) const override;
   void expect(bytes key) const override;
   [[nodiscard]] bool is_partial() const override { return !remote_.empty(); }
+  [[nodiscard]] bool has_rows_of(const entity_key& entity) const override;
 
   /// By shard.
   [[nodiscard]] const std::vector<bool>& ready() const { return ready_; }

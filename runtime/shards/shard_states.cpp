@@ -55,8 +55,10 @@ void shard::write_state(entity& who, storage::log_index earlier_state) {
   const auto state = encode_snapshot(who);
   auto entry = bare_record(who);
   entry.state = state;
+  const auto needed_after = who.deleted ? std::nullopt : who.type->needs_events_after(*who.state);
   bytes link;
-  if (earlier_state.value > 0) storage::put_varint(link, earlier_state.value);
+  if (earlier_state.value > 0 || needed_after) storage::put_varint(link, earlier_state.value);
+  if (needed_after) storage::put_varint(link, *needed_after);
   entry.reply = link;
   pipeline_.add(who, entry, {});
   take_snapshot(who, now);

@@ -24,10 +24,14 @@ void shorten_log(const short_log& wanted, runtime::retention_options& options) {
   options.rest = wanted.rest;
   options.way_back = wanted.way_back;
   for (const auto& type : retained_types(wanted)) {
-    auto rule = std::ranges::find(options.rules, type, &runtime::retention_rule::type);
-    if (rule == options.rules.end()) rule = options.rules.insert(rule, {type});
-    rule->keep = wanted.keep;
-    rule->way_back = wanted.way_back;
+    auto first = std::ranges::find(options.rules, type, &runtime::retention_rule::type);
+    if (first == options.rules.end()) first = options.rules.insert(first, {type});
+    const auto shortest = first->keep;
+    for (auto& rule : options.rules) {
+      if (rule.type != type || rule.keep != shortest) continue;
+      rule.keep = wanted.keep;
+      rule.way_back = wanted.way_back;
+    }
   }
 }
 

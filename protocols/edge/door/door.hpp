@@ -60,6 +60,8 @@ struct node_behind {
   std::shared_ptr<const retraction_index> retractions = {};  ///< null if no contract has `$retractedBy`
   run_secrecy_lookup secrecy_of_run = {};
   const runtime::shard_calls* replicas = nullptr;  ///< null if the node is alone
+  /// A read model by its name, without a check of permissions; null if the node does not host it.
+  std::function<std::shared_ptr<const runtime::projection_view>(std::string_view name)> find_view = {};
 
   [[nodiscard]] redactor redactor_with(std::shared_ptr<personal_keys> keys) const {
     return {std::move(keys), retractions, secrecy_of_run};

@@ -97,6 +97,7 @@ result<void> running_node::parts::open_door() {
   behind.stored = stored_data.get();
   behind.replicas = node->calls();
   behind.recent_spans = &node->tracing();
+  behind.find_view = [this](std::string_view name) { return node->projection_of(name); };
   behind.members = node->projection_of(runtime::members_projection::table_name);
   if (auto rows = node->projection_of(runtime::retractions_projection::table_name))
     behind.retractions = std::make_shared<edge::retraction_index>(std::move(rows), behind.events, behind.aggregates);

@@ -1,4 +1,4 @@
-# The MQTT broker of one tenant: its sessions, retained messages and the order of its messages (docs/adr/0030-mqtt-broker.md).
+# One partition of a tenant's MQTT broker: its sessions and the order of its messages (docs/adr/0030-mqtt-broker.md).
 @0xa504d5c694b70764;
 
 using Cxx = import "/capnp/c++.capnp";
@@ -18,7 +18,7 @@ struct Message {
 
 struct Sequenced {
   message @0 :Message;
-  sequence @1 :UInt64;        # counts the tenant's stored messages from 1
+  sequence @1 :UInt64;        # counts the partition's stored messages (rules/partitions.hpp)
   at @2 :Int64 $Bv.instant;
   sender @3 :UInt64;          # a session's number; 0 for none
   quota @4 :Text;             # of a retained message: as in its sender's session
@@ -52,8 +52,11 @@ struct Delivery {
   released @4 :Bool;          # PUBREC was received
   identifiers @5 :List(UInt32);
   group @6 :Text;             # the shared subscription that it came from
-  retainedTopic @7 :Text;     # set if it came from the retained messages
+  retainedTopic @7 :Text;     # set if it came from the retained messages of the state
+  spilled @8 :Bool;           # its message is in the session's stored queue
 }
+
+struct Entry { message @0 :Sequenced; delivery @1 :Delivery; }
 
 struct Session {
   number @0 :UInt64;
@@ -77,6 +80,11 @@ struct Session {
   quota @18 :Text;            # the principal whose quota it counts towards; empty for none
   replacesLost @19 :Bool;     # its client may not know yet that its session was discarded
   generation @20 :UInt32;     # as in Open
+  diverted @21 :Bool;         # its messages after `queuedThrough` go to its stored queue
+  queuedThrough @22 :UInt64;
+  hasCompanion @23 :Bool;     # a session in the main partition has its shared subscriptions
+  companionOf @24 :UInt64;    # the number of that session; 0 unless this is its companion
+  companionEpoch @25 :UInt64; # as in Open
 }
 
 struct Group {
@@ -84,6 +92,8 @@ struct Group {
   filter @0 :Text;
   cursor @1 :UInt64;          # messages up to this sequence number were assigned to members
   returned @2 :List(UInt64);  # of those, the ones whose member left before acknowledging them
+  diverted @3 :Bool;          # as in Session
+  queuedThrough @4 :UInt64;
 }
 
 struct Lease {
@@ -99,7 +109,36 @@ struct Checkpoint {
   offset @1 :UInt64;
 }
 
-struct State $Bv.doc("The MQTT broker of a tenant. Its ID is main.") $Bv.scope("mqtt:inspect") {
+struct Sweep {
+  # Writes all rows to the log again, so that retention can drop the events before it.
+  startedAt @0 :Int64 $Bv.instant;
+  version @1 :UInt64;         # of the entity when it started
+  running @2 :Bool;
+  after @3 :Data;             # the last key that it has written
+  steppedAt @4 :Int64 $Bv.instant;
+}
+
+struct RowState {
+  # What a partition knows about its rows (rules/row_keys.hpp).
+  change @0 :UInt64;          # the number of the last RowsChanged
+  routeChange @1 :UInt64;     # and of the last RoutesChanged
+  sizeBytes @2 :UInt64;
+  writtenBytes @3 :UInt64;    # since the last sweep
+  sessions @4 :UInt64;
+  retained @5 :UInt64;
+  readers @6 :UInt64;         # of all streams
+  queuedBytes @7 :UInt64;
+  lastStream @8 :UInt64;
+  dueAt @9 :Int64 $Bv.instant;  # no row is due earlier; 0 for none
+  unindexedAfter @10 :UInt64; # the sessions with numbers in this range predate the rows, and have no routes yet
+  unindexedThrough @11 :UInt64;
+  queueBytes @12 :UInt64;     # the limits of the latest batch
+  queueAgeSeconds @13 :UInt32;
+  sweep @14 :Sweep;
+  releasedVersion @15 :UInt64;  # that of the last complete sweep
+}
+
+struct State $Bv.doc("A partition of a tenant's MQTT broker. The first has the ID main, and the others 1, 2 and so on.") $Bv.scope("mqtt:inspect") {
   sequence @0 :UInt64 $Bv.doc("The number of messages that were written to the journal.");
   epoch @1 :UInt64 $Bv.internal;
   checkpoint @2 :Checkpoint $Bv.internal;
@@ -108,6 +147,12 @@ struct State $Bv.doc("The MQTT broker of a tenant. Its ID is main.") $Bv.scope("
   groups @5 :List(Group) $Bv.internal;
   retained @6 :List(Sequenced) $Bv.internal;
   servedWills @7 :List(Sequenced) $Bv.internal;  # published, and not yet taken by their topic service
+  partitions @8 :UInt16 $Bv.doc("The number of the tenant's partitions, as far as this one knows. 0 stands for 1.");
+  earlierPartitions @9 :List(UInt16) $Bv.internal;  # of main: the earlier numbers under which sessions were created
+  partition @10 :UInt16 $Bv.internal;
+  rows @11 :RowState $Bv.optional $Bv.internal;     # absent below feature level 7
+  relayed @12 :List(UInt64) $Bv.internal;           # by partition: the last of its messages that this one has received
+  lastRetained @13 :UInt64 $Bv.internal;            # the last of its own messages with the retain flag
 }
 
 struct Open {
@@ -121,11 +166,17 @@ struct Open {
   will @7 :Will $Bv.optional;
   quota @8 :Text;
   generation @9 :UInt32;      # of the principal; it grows when the name passes to another device
+  partitions @10 :UInt16;     # as the node knows it
+  resumesOnly @11 :Bool;      # a new session belongs in another partition
+  companionOf @12 :UInt64;
+  companionEpoch @13 :UInt64; # of that session's partition; an older connection cannot take the companion over
 }
 struct Close { keepWill @0 :Bool; expirySeconds @1 :UInt32; }
 struct Send {
   message @0 :Message;        # with an empty topic, only the packet identifier is recorded
   packetId @1 :UInt16;        # of a QoS 2 message
+  strict @2 :Bool;            # a message that cannot be retained is rejected instead of only delivered
+  quota @3 :Text;             # of a retained message that is relayed
 }
 struct Release { packetId @0 :UInt16; }
 struct AddSubscription { subscription @0 :Subscription; retainHandling @1 :UInt8; }
@@ -144,6 +195,32 @@ struct Discard {}
 struct ConfirmWill { sequence @0 :UInt64; }
 struct TrimGroup { filter @0 :Text; through @1 :UInt64; }
 
+# The operations below need feature level 7. With a `group`, they apply to that shared subscription.
+struct Divert { group @0 :Text; }
+struct Spill {
+  # Moves the newest messages of a queue in memory to the front of the stored queue. The event omits their contents.
+  group @0 :Text;
+  entries @1 :List(Entry);
+  queuedThrough @2 :UInt64;   # before
+  remainingThrough @3 :UInt64;
+}
+struct Fetch {
+  # Copies the oldest messages of a stored queue to the log, and assigns them. The decision fills the last two fields.
+  group @0 :Text;
+  count @1 :UInt16;
+  entries @2 :List(Entry);
+  exhausted @3 :Bool;
+}
+struct Offer { entries @0 :List(Entry); }  # retained messages for a persistent session
+struct Park {}
+struct Restore { session @0 :Session; }
+struct Accompany {}
+struct Relayed { message @0 :Sequenced; }
+struct Reject { code @0 :UInt8; }
+struct End {}
+struct Repartition { count @0 :UInt16; }
+struct ForgetRetained { through @0 :Text; }  # those of the state are rows now
+
 struct Action {
   union {
     open @0 :Open;
@@ -161,6 +238,18 @@ struct Action {
     trimGroup @12 :TrimGroup;
     checkpoint @13 :Checkpoint;
     confirmWill @14 :ConfirmWill;
+    divert @15 :Divert;
+    spill @16 :Spill;
+    fetch @17 :Fetch;
+    offer @18 :Offer;
+    park @19 :Park;
+    restore @20 :Restore;
+    accompany @21 :Accompany;
+    relayed @22 :Relayed;
+    reject @23 :Reject;
+    end @24 :End;
+    repartition @25 :Repartition;
+    forgetRetained @26 :ForgetRetained;
   }
 }
 
@@ -168,6 +257,7 @@ struct Operation {
   session @0 :UInt64;
   epoch @1 :UInt64;
   action @2 :Action;
+  added @3 :Bool;             # by the decision; no node waits for its result
 }
 
 struct Batch {
@@ -178,6 +268,9 @@ struct Batch {
   stateBytesMax @3 :UInt32 $Bv.internal;
   operations @4 :List(Operation) $Bv.internal;
   quotaBytes @5 :UInt32 $Bv.internal;
+  queueBytes @6 :UInt32 $Bv.internal;
+  queueAgeSeconds @7 :UInt32 $Bv.internal;
+  partitions @8 :UInt16 $Bv.internal;  # for a tenant that has had no session
 }
 
 struct Connect { clientId @0 :Text $Bv.maxLength(256) $Bv.example("\"sensor-1\""); }
@@ -190,12 +283,18 @@ struct Broadcast {
   retain @3 :Bool;
 }
 struct Expire {}
+struct RemoveSession { clientId @0 :Text $Bv.minLength(1) $Bv.maxLength(256) $Bv.example("\"sensor-1\""); }
+struct SetPartitions { count @0 :UInt16 $Bv.min(1) $Bv.max(64) $Bv.example("8"); }
+struct Relay { messages @0 :List(Sequenced) $Bv.internal; }
+struct StartSweep {}
 
 const brokerUnknown :Bv.Rejection = (code = "broker_unknown", why = "The broker's ID is main.");
 const badTopic :Bv.Rejection = (code = "bad_topic", why = "The topic has a wildcard, has too many levels or is reserved.");
 const brokerFull :Bv.Rejection = (code = "broker_full", why = "Sessions and retained messages have reached their size limit.");
 const mqttOnly :Bv.Rejection = (code = "mqtt_only", why = "This needs an MQTT connection.");
 const leaseExpired :Bv.Rejection = (code = "lease_expired", why = "The node did not renew its lease in time.");
+const sessionUnknown :Bv.Rejection = (code = "session_unknown", why = "The partition has no session with this client ID.");
+const partitionsLowered :Bv.Rejection = (code = "partitions_lowered", why = "The number of partitions can only be raised.");
 
 struct Command {
   union {
@@ -209,7 +308,21 @@ struct Command {
     expire @4 :Expire $Bv.internal $Bv.timer $Bv.doc("Sent when a lease, session, will or retained message is due.");
     broadcast @5 :Broadcast $Bv.scope("mqtt:broadcast") $Bv.rejects([.brokerUnknown, .badTopic, .brokerFull])
         $Bv.doc("Publishes a message to any MQTT topic, without an MQTT connection.");
+    removeSession @6 :RemoveSession $Bv.scope("mqtt:manage") $Bv.rejects([.sessionUnknown])
+        $Bv.doc("Ends a session of this partition with its subscriptions and its queue, and disconnects its client.");
+    setPartitions @7 :SetPartitions $Bv.scope("mqtt:manage") $Bv.rejects([.brokerUnknown, .partitionsLowered])
+        $Bv.doc("Raises the number of the tenant's partitions. Messages of different publishers then have no common order.");
+    relay @8 :Relay $Bv.internal $Bv.doc("Passes on messages of another partition.");
+    startSweep @9 :StartSweep $Bv.internal $Bv.doc("Sent when retention waits for events that rows were built from.");
   }
+}
+
+enum NoticeKind { queueFull @0; queueAge @1; expired @2; notRetained @3; }
+struct Notice {
+  # Messages that were dropped or not retained.
+  kind @0 :NoticeKind;
+  name @1 :Text;              # a client ID, filter or topic
+  count @2 :UInt32;
 }
 
 struct Applied $Bv.doc("A batch of MQTT operations was applied.") {
@@ -219,16 +332,35 @@ struct Applied $Bv.doc("A batch of MQTT operations was applied.") {
   sequenceBefore @2 :UInt64 $Bv.internal;
   rejected @3 :List(UInt32) $Bv.internal;  # indexes of operations
   wills @4 :List(Sequenced) $Bv.internal;
+  enablesRows @5 :Bool $Bv.internal;
+  partition @6 :UInt16 $Bv.internal;            # with `enablesRows`
+  rows @7 :RowState $Bv.optional $Bv.internal;  # if it has changed
+  notices @8 :List(Notice) $Bv.internal;
 }
 
 struct Event {
   union {
     applied @0 :Applied;
     timerFired @1 :TimerFired;
+    published @2 :Published;
+    routesChanged @3 :RoutesChanged;
+    rowsChanged @4 :RowsChanged;
+    relayCut @5 :RelayCut;
   }
 }
 
 struct TimerFired $Bv.doc("Leases, sessions, wills or retained messages were due.") { result @0 :Applied $Bv.internal; }
+struct Published $Bv.doc("As applied, with messages that other partitions may need.") { result @0 :Applied $Bv.internal; }
+struct Route { filter @0 :Text; removed @1 :Bool; }
+struct RoutesChanged $Bv.doc("The filters for which the partition needs messages have changed.") {
+  change @0 :UInt64 $Bv.internal;
+  routes @1 :List(Route) $Bv.internal;
+}
+struct RowsChanged $Bv.doc("Stored sessions, queues or retained messages have changed.") {
+  change @0 :UInt64 $Bv.internal;
+  rows @1 :Data $Bv.internal;
+}
+struct RelayCut $Bv.doc("Only some of the relayed messages fitted into the record.") {}
 
 struct Forwarded {
   # A QoS 0 message on its way to another node. It is never stored.
@@ -236,5 +368,13 @@ struct Forwarded {
   sender @1 :UInt64;
   member @2 :UInt64;          # with `group`: only this session receives it
   group @3 :Text;
+  after @4 :UInt64;           # it follows this stored message
 }
-struct ForwardedBatch { tenant @0 :Text; messages @1 :List(Forwarded); }
+struct ForwardedBatch {
+  tenant @0 :Text;
+  messages @1 :List(Forwarded);
+  node @2 :Text;              # the sender, with one of the two numbers below
+  question @3 :UInt64;        # asks for a response once the receiver has `versions`
+  versions @4 :List(UInt64);  # by partition
+  response @5 :UInt64;
+}

@@ -17,6 +17,17 @@ tl::unexpected<packet_fault> unreadable() {
   return malformed("the packet is truncated, or has a string that is not UTF-8 or contains U+0000");
 }
 
+tl::unexpected<packet_fault> undefined_code() { return not_allowed("the reason code is not defined for this packet"); }
+
+/// Success is defined for all packets.
+bool is_one_of(reason code, std::string_view others) {
+  return code == reason::success || others.find(static_cast<char>(code)) != others.npos;
+}
+/// Table 3-10 of MQTT 5. It includes those of servers, which some clients send too.
+constexpr std::string_view disconnect_codes =
+    "\x04\x80\x81\x82\x83\x87\x89\x8B\x8C\x8D\x8E\x8F\x90\x93\x94\x95\x96\x97\x98\x99\x9A\x9B\x9C\x9D\x9E\x9F\xA0\xA1"
+    "\xA2";
+
 constexpr std::uint64_t set_of(std::initializer_list<property> ids) {
   std::uint64_t set = 0;
   for (const auto id : ids) set |= std::uint64_t{1} << static_cast<unsigned>(id);
@@ -117,7 +128,8 @@ parsed<void> packet_decoder::connect_properties(connect_packet& packet) {
 parsed<void> packet_decoder::will(connect_packet& packet, unsigned flags) {
   message_view message{.topic = {}, .qos = static_cast<std::uint8_t>(flags >> 3U & 3U), .retain = (flags & 0x20U) != 0};
   if ((flags & 0x04U) == 0) {
-    if (message.qos > 0 || message.retain) return malformed("will QoS or will retain is set without a will");
+    if ((message.qos > 0 || message.retain) && protocol_ != version::v3_1)
+      return malformed("will QoS or will retain is set without a will");
     return {};
   }
   if (message.qos > 2) return malformed("the will QoS is 3");
@@ -136,16 +148,18 @@ parsed<void> packet_decoder::will(connect_packet& packet, unsigned flags) {
 
 parsed<client_packet> packet_decoder::connect() {
   const auto name = from_.text();
-  const auto level = from_.byte();
+  const unsigned level_byte = from_.byte(), level = level_byte & 0x7FU;
+  if (!from_.ok()) return unreadable();
   if (name != "MQTT" && name != "MQIsdp") return malformed("the protocol name is not MQTT");
   if (level < 3 || level > 5 || (level == 3) != (name == "MQIsdp"))
     return fault(reason::unsupported_version, "the supported versions are 3.1, 3.1.1 and 5");
   protocol_ = static_cast<version>(level);
   const unsigned flags = from_.byte();
   const bool has_user_name = (flags & 0x80U) != 0, has_password = (flags & 0x40U) != 0;
-  if ((flags & 1U) != 0) return malformed("the reserved flag of CONNECT is set");
+  if ((flags & 1U) != 0 && protocol_ != version::v3_1) return malformed("the reserved flag of CONNECT is set");
   if (protocol_ != version::v5 && has_password && !has_user_name) return malformed("a password needs a user name");
   connect_packet packet{.protocol = protocol_, .clean_start = (flags & 2U) != 0, .keep_alive_s = from_.two_bytes()};
+  packet.is_bridge = level_byte != level;
   if (protocol_ != version::v5 && !packet.clean_start) packet.session_expiry_s = UINT32_MAX;
   if (const auto read = connect_properties(packet); !read) return tl::unexpected(read.error());
   packet.client_id = from_.text();
@@ -190,6 +204,8 @@ parsed<client_packet> packet_decoder::ack(packet_type type) {
     if (const auto read = properties(set_of({property::reason_string}), [](const property_value&) {}); !read)
       return tl::unexpected(read.error());
   if (from_.ok() && packet.packet_id == 0) return not_allowed("the packet identifier is 0");
+  const bool follows_publish = type == packet_type::puback || type == packet_type::pubrec;
+  if (!is_one_of(packet.code, follows_publish ? "\x10\x80\x83\x87\x90\x91\x97\x99" : "\x92")) return undefined_code();
   return finish(packet);
 }
 
@@ -227,6 +243,7 @@ parsed<client_packet> packet_decoder::unsubscribe() {
 parsed<client_packet> packet_decoder::disconnect() {
   disconnect_packet packet;
   if (protocol_ == version::v5 && !from_.rest().empty()) packet.code = static_cast<reason>(from_.byte());
+  if (!is_one_of(packet.code, disconnect_codes)) return undefined_code();
   if (from_.rest().empty()) return finish(packet);
   constexpr auto allowed = set_of({property::session_expiry, property::reason_string, property::server_reference});
   const auto read = properties(allowed, [&](const property_value& value) {
@@ -257,9 +274,10 @@ parsed<client_packet> decode(bytes_view packet, version& protocol, bytes& scratc
   if (type == packet_type::publish) return decoder.publish(flags);
   const bool has_flag =
       type == packet_type::pubrel || type == packet_type::subscribe || type == packet_type::unsubscribe;
-  // Version 3.1 sets DUP when it repeats these packets.
-  const auto checked_flags = protocol == version::v3_1 && has_flag ? flags & 7U : flags;
-  if (checked_flags != (has_flag ? 2U : 0U)) return malformed("the flags of the fixed header are invalid");
+  // Version 3.1 sets DUP when it repeats a packet, and leaves the other flags unused.
+  const bool is_v3_1 =
+      type == packet_type::connect ? header.rest().substr(0, 8).ends_with("MQIsdp") : protocol == version::v3_1;
+  if (!is_v3_1 && flags != (has_flag ? 2U : 0U)) return malformed("the flags of the fixed header are invalid");
   switch (type) {
     case packet_type::connect: return decoder.connect();
     case packet_type::puback:

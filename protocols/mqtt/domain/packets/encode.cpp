@@ -46,7 +46,7 @@ char code_in(packet_type type, reason code) {
     case packet_type::suback: return choose("\x00\x01\x02\x83\x87\x8F\x97\x9E"sv, other);
     case packet_type::unsuback: return choose("\x00\x11\x83\x87\x8F"sv, other);
     case packet_type::disconnect:
-      return choose("\x81\x82\x83\x87\x89\x8B\x8D\x8E\x8F\x90\x93\x94\x95\x97\x99\x9E\x9F\xA0"sv,
+      return choose("\x81\x82\x83\x87\x89\x8B\x8D\x8E\x8F\x90\x93\x94\x95\x97\x98\x99\x9E\x9F\xA0"sv,
                     code == reason::server_unavailable ? reason::server_busy : other);
     default: return choose("\x00"sv, reason::packet_id_not_found);  // PUBREL and PUBCOMP
   }

@@ -60,6 +60,7 @@ struct connect_packet {
   bool wants_problem_information = true, wants_response_information = false;
   std::optional<message_view> will = {};
   std::uint32_t will_delay_s = 0;
+  bool is_bridge = false;  ///< Mosquitto's extension before version 5: the high bit of the protocol level
 };
 
 struct publish_packet {

@@ -29,7 +29,10 @@ enum class reason : std::uint8_t {
   topic_alias_invalid = 0x94,
   packet_too_large = 0x95,
   quota_exceeded = 0x97,
+  administrative_action = 0x98,
   payload_format_invalid = 0x99,
+  use_another_server = 0x9C,  ///< within the broker: the session is not in this partition
+  server_moved = 0x9D,        ///< within the broker: the tenant has more partitions than the node knew
   shared_subscriptions_unsupported = 0x9E,
   connection_rate_exceeded = 0x9F,
   maximum_connect_time = 0xA0,

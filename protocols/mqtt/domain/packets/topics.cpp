@@ -26,10 +26,14 @@ bool is_valid_filter(std::string_view filter) {
     const auto group = levels.next();
     if (group.empty() || has_wildcard(group) || levels.rest().empty()) return false;
   }
-  while (!levels.done())
+  return is_well_formed_filter(levels.rest());
+}
+
+bool is_well_formed_filter(std::string_view filter) {
+  for (topic_levels levels(filter); !levels.done();)
     if (const auto level = levels.next(); has_wildcard(level) && level != "+" && (level != "#" || !levels.done()))
       return false;
-  return true;
+  return !filter.empty();
 }
 
 bool is_reserved(std::string_view topic) {

@@ -14,6 +14,8 @@ inline constexpr std::string_view filter_rule =
 bool is_valid_topic(std::string_view topic);
 /// Also accepts a shared subscription, `$share/GROUP/FILTER`.
 bool is_valid_filter(std::string_view filter);
+/// Whether the standard allows the filter, regardless of this broker's limits and of shared subscriptions.
+bool is_well_formed_filter(std::string_view filter);
 /// The broker's own prefixes, to which clients cannot send ordinary messages.
 bool is_reserved(std::string_view topic);
 

@@ -7,11 +7,12 @@
 
 namespace bv::mqtt {
 
-/// The state is replicated in one frame of at most 32 MiB. Deliveries and the reserve for sessions that end with
-/// their connection may exceed this limit by three eighths.
+/// A partition's state is replicated in one frame of at most 32 MiB. Deliveries, and the reserve for sessions that exist
+/// or end with their connection, may exceed this limit by three eighths.
 inline constexpr std::uint32_t state_bytes_limit = 20U << 20U;
 /// What a principal with permission for only its own topics may store, so that it cannot fill the state for all.
 inline constexpr std::uint32_t quota_bytes_limit = 128U << 10U;
+inline constexpr std::uint32_t default_queue_bytes = 64U << 20U, default_queue_age_s = 7 * 24 * 3600;
 
 /// By this much, deliveries may exceed the limit of the state before each session gets only one at a time.
 inline std::size_t delivery_allowance(std::size_t state_bytes_max) { return state_bytes_max / 4; }
@@ -35,6 +36,18 @@ inline std::size_t size_bytes(const broker::delivery& delivery) {
 /// Of a session without its lists and its will.
 inline std::size_t session_bytes(std::string_view client_id, std::string_view principal) {
   return 288 + client_id.size() + 2 * principal.size();
+}
+
+/// Without its deliveries.
+inline std::size_t size_bytes(const broker::session& session) {
+  auto size =
+      session_bytes(session.client_id, session.principal) + size_bytes(session.will) + 2 * session.unreleased.size();
+  for (const auto& subscription : session.subscriptions) size += size_bytes(subscription);
+  return size;
+}
+
+inline std::size_t size_bytes(const broker::entry& entry) {
+  return 16 + size_bytes(entry.message) + size_bytes(entry.delivery);
 }
 
 }  // namespace bv::mqtt

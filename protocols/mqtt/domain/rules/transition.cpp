@@ -10,21 +10,31 @@
 namespace bv::mqtt {
 
 void session_store::apply(broker::applied& event, store_observer& observer) {
-  transition(*this, event, observer).run();
+  transition change(*this, event, observer);
+  change.begin();
+  for (const auto& operation : event.batch.operations) change.step(operation);
+  change.finish();
 }
 
-void session_store::transition::run() {
+void session_store::transition::begin() {
+  if (event_.enables_rows) enable_rows();
   event_.sequence_before = store_.sequence_;
   event_.rejected.clear();
   event_.wills.clear();
   if (event_.batch.lease != 0) renew_lease();
   end_what_is_due();
-  std::uint32_t index = 0;
-  for (const auto& operation : event_.batch.operations) {
-    const auto result = perform(operation);
-    if (is_failure(result.code)) event_.rejected.push_back(index);
-    observer_.on_result(index++, result);
-  }
+}
+
+operation_result session_store::transition::step(const broker::operation& operation) {
+  const auto result = perform(operation);
+  if (is_failure(result.code)) event_.rejected.push_back(steps_);
+  ++steps_;
+  if (!operation.added) observer_.on_result(results_++, result);
+  return result;
+}
+
+void session_store::transition::finish() {
+  if (event_.rows) store_.rows_ = event_.rows;
 }
 
 bool session_store::transition::has_room(std::string_view quota, std::size_t size_bytes, bool persistent) const {
@@ -50,7 +60,10 @@ void session_store::transition::end_lease(std::uint64_t id) {
     if (session.lease != id) continue;
     if (mutated("mqtt-will-lost-with-node")) drop_will(session);
     disconnect(session, reason::server_unavailable);
-    schedule(session);
+    if (store_.rows_)
+      store_.session_deadlines_.emplace(deadline_of(session), session.number);
+    else
+      schedule(session);
   }
 }
 
@@ -58,8 +71,11 @@ void session_store::transition::end_what_is_due() {
   for (auto next = store_.leases_.begin(); next != store_.leases_.end();)
     if (const auto& lease = (next++)->second; lease.expires_at <= event_.at) end_lease(lease.id);
   auto& sessions = store_.session_deadlines_;
-  while (!sessions.empty() && sessions.begin()->first <= event_.at) {
+  // Wills and ended sessions change rows, and an event must stay small. The timer continues at once.
+  constexpr std::size_t due_bytes_max = std::size_t{256} << 10U;
+  for (std::size_t size = 0; !sessions.empty() && sessions.begin()->first <= event_.at && size < due_bytes_max;) {
     auto& session = store_.sessions_.at(sessions.begin()->second);
+    if (store_.rows_) size += 1024 + size_bytes(session);
     sessions.erase(sessions.begin());
     schedule(session);
   }
@@ -71,43 +87,61 @@ void session_store::transition::end_what_is_due() {
 operation_result session_store::transition::perform(const broker::operation& operation) {
   const auto found = store_.sessions_.find(operation.session);
   auto* const named = found == store_.sessions_.end() ? nullptr : &found->second;
-  auto* const connected = named && named->epoch == operation.epoch && named->lease != 0 ? named : nullptr;
-  const auto act =
-      overloaded{[&](const broker::open& action) { return open(action); },
-                 [&](const broker::send& action) -> operation_result {
-                   return {connected || operation.session == 0 ? on(connected, action) : reason::session_taken_over};
-                 },
-                 [&](const broker::assign_shared& action) -> operation_result { return {on(connected, action)}; },
-                 [&](const broker::discard&) -> operation_result {
-                   if (named) discard(*named);
-                   return {};
-                 },
-                 [&](const broker::trim_group& action) -> operation_result { return {trim(action)}; },
-                 [&](const broker::confirm_will& action) -> operation_result {
-                   if (const auto will = store_.served_wills_.extract(action.sequence))
-                     store_.refund(will.mapped().quota, size_bytes(will.mapped()));
-                   return {};
-                 },
-                 [&](const broker::checkpoint& action) -> operation_result {
-                   // The messages of one event have the same offset.
-                   auto& stored = store_.checkpoint_;
-                   if (std::tie(action.offset, action.sequence) > std::tie(stored.offset, stored.sequence))
-                     stored = action;
-                   return {};
-                 },
-                 [&](const auto& action) -> operation_result {
-                   return {connected ? on(*connected, action) : reason::session_taken_over};
-                 }};
-  return std::visit(act, operation.action);
+  auto* const current = named && named->epoch == operation.epoch ? named : nullptr;
+  auto* const connected = current && current->lease != 0 ? current : nullptr;
+  const auto act = overloaded{
+      [&](const broker::open& action) { return open(action); },
+      [&](const broker::send& action) {
+        const auto code = connected || operation.session == 0 ? on(connected, action) : reason::session_taken_over;
+        return operation_result{.code = code, .number = store_.sequence_};
+      },
+      [&](const broker::accompany&) {
+        if (!connected) return operation_result{reason::session_taken_over};
+        connected->has_companion = true;
+        connected->replaces_lost = false;
+        return operation_result{.number = ++store_.epoch_};
+      },
+      [&](const broker::assign_shared& action) { return on(connected, action); },
+      [&](const broker::discard&) { named ? discard(*named) : void(); },
+      [&](const broker::end&) { named ? end_session(*named, reason::administrative_action) : void(); },
+      [&](const broker::trim_group& action) { return trim(action); },
+      [&](const broker::confirm_will& action) {
+        if (const auto will = store_.served_wills_.extract(action.sequence))
+          store_.refund(will.mapped().quota, size_bytes(will.mapped()));
+      },
+      [&](const broker::checkpoint& action) {
+        // The messages of one event have the same offset.
+        auto& stored = store_.checkpoint_;
+        if (std::tie(action.offset, action.sequence) > std::tie(stored.offset, stored.sequence)) stored = action;
+      },
+      [&](const broker::divert& action) { return divert(current, action); },
+      [&](const broker::spill& action) { return spill(current, action); },
+      [&](const broker::fetch& action) { return fetch(connected, action); },
+      [&](const broker::park&) { return park(current); },
+      [&](const broker::restore& action) { restore(action); },
+      [&](const broker::relayed& action) { receive(action); },
+      [&](const broker::reject& action) { return static_cast<reason>(action.code); },
+      [&](const broker::repartition& action) { repartition(action); },
+      [&](const broker::forget_retained& action) { forget(action); },
+      [&](const auto& action) { return connected ? on(*connected, action) : reason::session_taken_over; }};
+  return std::visit(
+      [&](const auto& action) -> operation_result {
+        if constexpr (std::is_void_v<decltype(act(action))>)
+          return act(action), operation_result{};
+        else
+          return {act(action)};
+      },
+      operation.action);
 }
 
-void session_store::transition::publish(const broker::message& message, std::uint64_t sender,
-                                        const std::string& quota) {
-  const message_origin origin{++store_.sequence_, event_.at, sender};
+void session_store::transition::publish(const broker::message& message, message_origin origin) {
+  origin.sequence = ++store_.sequence_;
+  if (message.retain && store_.rows_ && origin.relayed_from == 0) store_.last_retained_ = origin.sequence;
   if (message.retain) remove_retained(message.topic);
-  if (message.retain && !message.payload.empty()) {
-    const auto& kept = store_.retained_[message.topic] = {message, origin.sequence, origin.at, sender, quota};
-    store_.charge(quota, size_bytes(kept));
+  if (message.retain && !message.payload.empty() && !store_.rows_) {
+    auto& kept = store_.retained_[message.topic];
+    kept = {message, origin.sequence, origin.at, origin.sender, std::string(origin.quota)};
+    store_.charge(kept.quota, size_bytes(kept));
     if (message.lifetime_seconds > 0) store_.retained_deadlines_.emplace(expiry_of(kept), message.topic);
   }
   observer_.on_message(message, origin);
@@ -124,7 +158,8 @@ void session_store::transition::remove_retained(const std::string& topic) {
 reason session_store::transition::on(broker::session* sender, const broker::send& action) {
   const auto& message = action.message;
   const auto quota = sender ? sender->quota : std::string();
-  if (message.retain && !store_.can_retain(message, quota, event_.batch)) return reason::quota_exceeded;
+  if (message.retain && !store_.rows_ && !store_.can_retain(message, quota, event_.batch))
+    return reason::quota_exceeded;
   if (sender && action.packet_id != 0) {
     if (sender->unreleased.size() >= unreleased_guaranteed && !has_room(quota, 2, false)) return reason::quota_exceeded;
     if (message.topic.empty()) ++sender->qos2_count;
@@ -134,7 +169,7 @@ reason session_store::transition::on(broker::session* sender, const broker::send
       store_.charge(sender->quota, 2);
     }
   }
-  if (!message.topic.empty()) publish(message, sender ? sender->number : 0, quota);
+  if (!message.topic.empty()) publish(message, {0, event_.at, sender ? sender->number : 0, 0, quota});
   return reason::success;
 }
 

@@ -1,5 +1,5 @@
-// Messages on their way to persistent sessions and to members of shared subscriptions. A delivery gets its packet
-// identifier here before it is sent, so any node can repeat it (MQTT 5, sections 4.3, 4.4 and 4.8.2).
+// Messages on their way to persistent sessions and to members of shared subscriptions. A delivery is stored with
+// its packet identifier, so any node can repeat it (MQTT 5, sections 4.3, 4.4 and 4.8.2).
 #include <algorithm>
 
 #include "base/mutation.hpp"
@@ -9,14 +9,19 @@
 namespace bv::mqtt {
 
 /// Nodes assign far fewer deliveries to a session than there are identifiers.
-void session_store::transition::add_delivery(broker::session& session, broker::delivery delivery) {
-  if (delivery.qos == 0) return observer_.on_assigned(session, delivery);
-  do {
-    session.last_packet_id = static_cast<std::uint16_t>(session.last_packet_id % stored_packet_id_max + 1);
-  } while (std::ranges::count(session.deliveries, session.last_packet_id, &broker::delivery::packet_id) > 0);
-  delivery.packet_id = session.last_packet_id;
+const broker::delivery& session_store::transition::store_delivery(broker::session& session, broker::delivery delivery) {
+  if (!eager_ids.contains(delivery.packet_id)) {
+    do {
+      session.last_packet_id = (session.companion_of != 0 ? companion_ids : assigned_ids).after(session.last_packet_id);
+    } while (std::ranges::count(session.deliveries, session.last_packet_id, &broker::delivery::packet_id) > 0);
+    delivery.packet_id = session.last_packet_id;
+  }
   store_.charge(session, delivery);
-  observer_.on_assigned(session, session.deliveries.emplace_back(std::move(delivery)));
+  return session.deliveries.emplace_back(std::move(delivery));
+}
+
+void session_store::transition::add_delivery(broker::session& session, broker::delivery delivery) {
+  observer_.on_assigned(session, delivery.qos == 0 ? delivery : store_delivery(session, std::move(delivery)));
 }
 
 void session_store::transition::return_shared(broker::session& session) {
@@ -32,12 +37,14 @@ void session_store::transition::return_shared(broker::session& session) {
 }
 
 reason session_store::transition::on(broker::session& session, const broker::assign& action) {
+  const auto last = session.diverted ? session.queued_through : UINT64_MAX;  // later ones may have been spilled
   for (const auto& delivery : action.deliveries) {
+    if (delivery.sequence > last) continue;
     const auto retained = store_.retained_.find(delivery.retained_topic);
     const bool replaced = retained == store_.retained_.end() || retained->second.sequence != delivery.sequence;
     if (delivery.retained_topic.empty() || !replaced) add_delivery(session, delivery);
   }
-  session.cursor = std::max(session.cursor, action.cursor);
+  session.cursor = std::max(session.cursor, std::min(action.cursor, last));
   observer_.on_cursor_moved(session);
   return reason::success;
 }
@@ -49,7 +56,8 @@ reason session_store::transition::on(broker::session* member, const broker::assi
   if (found == store_.groups_.end()) return reason::no_subscription_existed;
   auto& group = found->second;
   // While the dispatching node changes, two nodes may propose the same message.
-  if (delivery.sequence <= group.cursor && group.returned.erase(delivery.sequence) == 0) return reason::success;
+  if (!is_in_memory_queue(group, delivery.sequence) && group.returned.erase(delivery.sequence) == 0)
+    return reason::success;
   group.cursor = std::max(group.cursor, delivery.sequence);
   if (member && group.members.contains(member->number))
     add_delivery(*member, delivery);

@@ -32,9 +32,32 @@ reason session_store::transition::check_takeover(broker::session& previous, cons
   return reason::success;
 }
 
+/// The session that a connection would resume or replace.
+broker::session* session_store::transition::find_earlier(const broker::open& action) {
+  const auto find = [&]() -> broker::session* {
+    if (const auto found = store_.companions_.find(action.companion_of); found != store_.companions_.end())
+      return &store_.sessions_.at(found->second);
+    const auto found = store_.by_client_id_.find(action.client_id);
+    return found == store_.by_client_id_.end() || action.companion_of != 0 ? nullptr : found->second;
+  };
+  auto* const session = find();
+  if (!session || session->lease != 0 || deadline_of(*session) > event_.at) return session;
+  store_.session_deadlines_.erase({deadline_of(*session), session->number});  // the timer has not reached it yet
+  schedule(*session);
+  return find();
+}
+
+/// A node looks for a session in the partitions of all earlier layouts before it creates one. From its first look on,
+/// a node with an older layout cannot create one here, so a client ID has at most one session.
 operation_result session_store::transition::open(const broker::open& action) {
-  const auto found = store_.by_client_id_.find(action.client_id);
-  auto* session = found == store_.by_client_id_.end() ? nullptr : found->second;
+  auto* session = find_earlier(action);
+  if (store_.rows_ && store_.partition_ > 0) store_.partitions_ = std::max(store_.partitions_, action.partitions);
+  const bool is_outdated = action.companion_of == 0 &&
+                           std::max<std::uint16_t>(action.partitions, 1) < store_.partitions() &&
+                           !mutated("mqtt-old-layout-creates");
+  if (is_outdated) return {reason::server_moved};
+  if (!session && action.resumes_only) return {reason::use_another_server};
+  if (session && session->companion_epoch > action.companion_epoch) return {reason::session_taken_over};
   const auto needed = size_bytes(action.will) + (session ? 0 : session_bytes(action.client_id, action.principal));
   // A served will stays in the state after it is published, until its service has taken it.
   const auto freed = session && session->will && !session->will->served ? size_bytes(session->will) : 0;
@@ -53,6 +76,7 @@ operation_result session_store::transition::open(const broker::open& action) {
     drop_will(*session);
   } else {
     if (session) end_session(*session, reason::session_taken_over);
+    if (action.resumes_only && !continues) return {reason::use_another_server};
     session = &create_session(action);
     session->replaces_lost = continues;
   }
@@ -64,22 +88,21 @@ operation_result session_store::transition::open(const broker::open& action) {
   session->changed_at = event_.at;
   session->takeovers = takeovers;
   session->will = action.will;
+  session->companion_epoch = action.companion_epoch;
   store_.charge(session->quota, size_bytes(action.will));
   return {reason::success, session, resumed};
 }
 
 broker::session& session_store::transition::create_session(const broker::open& action) {
-  const auto number = ++store_.epoch_;
-  auto& session = store_.sessions_[number];
-  session.number = number;
-  session.client_id = action.client_id;
-  session.principal = action.principal;
-  session.generation = action.generation;
-  session.quota = action.quota;
-  session.persistent = action.expiry_seconds > 0;
-  session.cursor = store_.sequence_;
-  store_.by_client_id_[session.client_id] = &session;
-  store_.charge(session.quota, session_bytes(action.client_id, action.principal));
+  auto& session = store_.insert({.number = ++store_.epoch_,
+                                 .client_id = action.client_id,
+                                 .principal = action.principal,
+                                 .persistent = action.expiry_seconds > 0,
+                                 .cursor = store_.sequence_,
+                                 .quota = action.quota,
+                                 .generation = action.generation,
+                                 .companion_of = action.companion_of,
+                                 .companion_epoch = action.companion_epoch});
   observer_.on_session_created(session);
   return session;
 }
@@ -102,14 +125,14 @@ void session_store::transition::publish_will(broker::session& session) {
   auto [message, delay_seconds, served] = *session.will;
   drop_will(session);
   // Wills are accepted when they are set, so those that are retained could otherwise grow the state without limit.
-  message.retain = message.retain && store_.can_retain(message, session.quota, will_limits);
-  publish(message, 0, session.quota);
+  message.retain = message.retain && (store_.rows_ || store_.can_retain(message, session.quota, will_limits));
+  publish(message, {0, event_.at, 0, 0, session.quota});
   if (served) {
     auto& kept = store_.served_wills_[store_.sequence_];
     kept = {message, store_.sequence_, event_.at, 0, session.quota};
     store_.charge(session.quota, size_bytes(kept));
   }
-  event_.wills.push_back({std::move(message), store_.sequence_, event_.at, 0, {}});
+  event_.wills.push_back({std::move(message), store_.sequence_, event_.at, 0, store_.rows_ ? session.quota : ""});
 }
 
 void session_store::transition::drop_will(broker::session& session) {
@@ -122,11 +145,8 @@ void session_store::transition::end_session(broker::session& session, reason why
   store_.session_deadlines_.erase({deadline_of(session), session.number});
   while (!session.subscriptions.empty()) on(session, broker::remove_subscription{session.subscriptions.front().filter});
   if (session.will) publish_will(session);
-  for (const auto& delivery : session.deliveries) store_.refund(session, delivery);
-  store_.refund(session.quota, session_bytes(session.client_id, session.principal) + 2 * session.unreleased.size());
   observer_.on_session_ended(session);
-  store_.by_client_id_.erase(session.client_id);
-  store_.sessions_.erase(std::uint64_t{session.number});
+  store_.erase(session);
 }
 
 /// The CONNACK that tells the client may itself be lost. So an empty session takes this one's place, and is reported as
@@ -136,7 +156,9 @@ void session_store::transition::discard(broker::session& session) {
                              .principal = session.principal,
                              .expiry_seconds = session.expiry_seconds,
                              .quota = session.quota,
-                             .generation = session.generation};
+                             .generation = session.generation,
+                             .companion_of = session.companion_of,
+                             .companion_epoch = session.companion_epoch};
   end_session(session, reason::quota_exceeded);
   if (request.expiry_seconds == 0 || mutated("mqtt-loss-told-once")) return;
   auto& marker = create_session(request);
@@ -163,7 +185,8 @@ reason session_store::transition::on(broker::session& session, const broker::add
   const bool shared = is_shared(subscription.filter);
   if (!shared && !subscription.served &&
       (handling == retain_handling::send || (handling == retain_handling::send_if_new && !old))) {
-    subscription.retained_through = store_.sequence_;
+    // Other partitions can have retained messages before this one has any.
+    subscription.retained_through = std::max<std::uint64_t>(store_.sequence_, store_.is_partitioned() ? 1 : 0);
   } else if (old && session.persistent) {
     subscription.retained_through = old->retained_through;
     subscription.retained_after = old->retained_after;
@@ -179,6 +202,8 @@ reason session_store::transition::on(broker::session& session, const broker::add
     group.members.insert(session.number);
   }
   const auto granted = static_cast<reason>(subscription.qos);
+  if (const bool routed = is_routed(session, subscription); routed != (old && is_routed(session, *old)))
+    observer_.on_route_changed(session, subscription.filter, routed);
   observer_.on_subscribed(session, session.subscriptions.put(std::move(subscription)));
   return granted;
 }
@@ -190,6 +215,7 @@ reason session_store::transition::on(broker::session& session, const broker::rem
     group->second.members.erase(session.number);
     if (group->second.members.empty()) store_.groups_.erase(group);
   }
+  if (is_routed(session, *subscription)) observer_.on_route_changed(session, action.filter, false);
   observer_.on_unsubscribed(session, *subscription);
   store_.refund(session.quota, size_bytes(*subscription));
   session.subscriptions.erase(action.filter);

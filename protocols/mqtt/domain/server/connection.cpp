@@ -51,8 +51,8 @@ void connection::wake() {
 bool connection::has_capacity() const {
   if (stored_followers_ >= stored_followers_max && has_uncommitted_packets()) return false;
   return phase_ == phase::awaiting_connect ||
-         (phase_ == phase::open && !congested_ && !in_service_ && responses_.size() < responses_max &&
-          unconfirmed_bytes_ < unconfirmed_bytes_max && !waits_for_reader());
+         (phase_ == phase::open && !congested_ && !in_service_ && !awaits_companion_ &&
+          responses_.size() < responses_max && unconfirmed_bytes_ < unconfirmed_bytes_max && !waits_for_reader());
 }
 
 /// Private messages that wait for the client's window do not count, because only input can open the window.
@@ -84,8 +84,9 @@ bytes_view connection::parse(bytes_view input) {
   has_whole_packet_ = false;
   while (!closed()) {
     const auto size = packet_size(input);
-    const auto size_max =
+    std::size_t size_max =
         phase_ == phase::awaiting_connect ? connect_bytes_max : host_.env().options.packet_size_bytes_max;
+    if (size_max > default_packet_bytes && subscriber_ && !store().rows()) size_max = default_packet_bytes;
     const bool is_connect = !input.empty() && static_cast<packet_type>(input[0] >> 4 & 0x0F) == packet_type::connect;
     if (phase_ == phase::awaiting_connect && !input.empty() && !is_connect) {
       close(reason::protocol_error, "the first packet must be CONNECT");
@@ -99,20 +100,29 @@ bytes_view connection::parse(bytes_view input) {
     } else if (*size == 0 || *size > input.size()) {
       if (*size <= outbox::paced_bytes_max || !host_.buffers().is_short_for(peer_.prefix)) return input;
       close(reason::server_busy, "the node is receiving too many large packets");
-    } else {
-      dispatch(input.substr(0, *size), is_connect);
+    } else if (dispatch(input.substr(0, *size), is_connect)) {
       input.remove_prefix(*size);
     }
   }
   return {};
 }
 
-void connection::dispatch(bytes_view data, bool is_connect) {
-  if (is_connect && phase_ == phase::open) return close(reason::protocol_error, "CONNECT was already sent");
+bool connection::dispatch(bytes_view data, bool is_connect) {
   heard_ = true;
-  const auto packet = decode(data, protocol_, host_.scratch());
-  if (!packet) return close(packet.error().code, packet.error().detail);
-  std::visit([this](const auto& alternative) { on(alternative); }, *packet);
+  const auto packet = is_connect && phase_ == phase::open
+                          ? tl::unexpected(packet_fault{reason::protocol_error, "CONNECT was already sent"})
+                          : decode(data, protocol_, host_.scratch());
+  if (!packet) {
+    close(packet.error().code, packet.error().detail);
+  } else if (const auto* const request = std::get_if<subscribe_packet>(&*packet);
+             request && needs_companion(*request)) {
+    awaits_companion_ = true;
+    submit(broker::accompany{}, {id_, 0, announcing_companion});
+    return false;
+  } else {
+    std::visit([this](const auto& alternative) { on(alternative); }, *packet);
+  }
+  return true;
 }
 
 void connection::on(const ping_packet&) { append_packet(out_.data(), packet_type::pingresp, {}); }
@@ -141,7 +151,8 @@ void connection::flush() {
   release_if_empty(input_);
   host_.buffers().account(peer_.prefix, accounted_bytes_, input_.size() + out_.size_bytes());
   awake_ = false;
-  if (has_whole_packet_ && has_capacity()) wake();  // deliver() has ended the pause
+  if (std::exchange(has_more_to_scan_, false) || (has_whole_packet_ && has_capacity()))
+    wake();  // or deliver() has ended a pause
   changed_();
 }
 
@@ -165,6 +176,8 @@ void connection::tick(duration now) {
   if (std::exchange(heard_, false) || (!has_capacity() && !waits_for_reader())) heard_at_ = now;
   if (keep_alive_s_ > 0 && now - heard_at_ >= std::chrono::milliseconds{1500} * keep_alive_s_)
     return close(reason::keep_alive_timeout, "no packet arrived within one and a half times the keep-alive interval");
+  save_sent();
+  if (!scans_.empty() || !out_.held().empty()) wake();
   if (!check_credential() || now - checked_at_ < permission_check_interval) return;
   checked_at_ = now;
   check_permissions();
@@ -175,15 +188,16 @@ ticket connection::add_response(packet_type type, std::uint16_t packet_id) {
   return {id_, first_response_ + responses_.size() - 1, 0};
 }
 
-void connection::submit(broker::action action, ticket waiter) {
+void connection::submit(const subscriber& target, broker::action action, ticket waiter) {
   if (std::holds_alternative<broker::send>(action) && mutated("mqtt-acknowledged-before-commit")) waiter = {};
-  if (waiter.connection != 0) {
+  if (waiter.response != 0) {
     ++response_of(waiter).waits;
     last_ordered_response_ = std::max(last_ordered_response_, waiter.response);
     stored_followers_ = 0;
   }
-  broker_->submit({session().number, session().epoch, std::move(action)}, waiter);
-  congested_ = congested_ || broker_->congested(id_);
+  const auto home = partition_of(target.session->number);
+  broker_->submit(home, {target.session->number, target.session->epoch, std::move(action)}, waiter);
+  congested_ = congested_ || broker_->congested(home, id_);
 }
 
 void connection::on_broker_room() {
@@ -212,11 +226,21 @@ void connection::settle(const ticket& waiter, const verdict& outcome) {
 }
 
 void connection::on_result(const ticket& waiter, const operation_result& result) {
-  if (phase_ == phase::opening) return on_opened(result);
+  if (waiter.response == 0) {
+    if (waiter.slot == opening_session) return on_opened(result);
+    if (waiter.slot == announcing_companion) return open_companion(result.number);
+    if (waiter.slot == opening_companion) return on_companion_opened(result);
+    (waiter.slot == own_proposal ? is_proposing_ : companion_is_proposing_) = false;
+    return wake();
+  }
   const auto& waiting = response_of(waiter);
   if (waiting.type == packet_type::suback && !is_failure(result.code) && last_subscribed_)
-    start_service(*last_subscribed_, waiter);
+    start(*last_subscribed_, waiter);
   last_subscribed_ = nullptr;
+  stored_through_ = std::max(stored_through_, result.number);
+  if (waiting.is_retained && !is_failure(result.code) && partition() != main_partition &&
+      !mutated("mqtt-retained-acknowledged-early"))
+    broker_->retained().when_received(result.number, await(waiter));
   if (waiting.pauses_input) in_service_ = is_failure(result.code);
   // Before version 5, a client can learn that a message was not stored only by losing its connection.
   const bool must_close =

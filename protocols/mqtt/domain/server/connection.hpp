@@ -11,8 +11,8 @@
 #include <map>
 #include <set>
 
+#include "protocols/mqtt/domain/broker/tenant_broker.hpp"
 #include "protocols/mqtt/domain/server/outbox.hpp"
-#include "protocols/mqtt/domain/server/tenant_broker.hpp"
 
 namespace bv::mqtt {
 
@@ -85,16 +85,32 @@ class connection final : private broker_client {
     bool temporary = false;
     bool names_position = false;  ///< of a SUBSCRIBE
     bool pauses_input = false;    ///< until its operation succeeds; a failure closes the connection
+    bool is_retained = false;     ///< its message must also reach the main partition
   };
 
   struct handshake {
     broker::open request;
-    bool assigned_id = false, lowered_expiry = false, lowered_keep_alive = false, wants_response_information = false;
+    bytes properties;                       ///< of the CONNACK
+    std::vector<std::uint16_t> homes = {};  ///< the partitions that are still to be tried
   };
 
+  /// The retained messages that a subscription is still to get.
   struct retained_scan {
-    std::string after;
-    std::uint64_t through = 0;
+    std::uint64_t stored_through = 0;  ///< as in the subscription; it identifies the scan
+    std::uint64_t through = 0;         ///< in the main partition; later messages are delivered as they come
+    std::string after;                 ///< the last topic that was taken
+    std::shared_ptr<retained_cursor> cursor;
+    fifo<broker::sequenced> page = {};
+    bool is_ready = false, reads_rows = false;
+  };
+
+  /// What a ticket without a response waits for, as its slot.
+  enum own_operation : std::uint8_t {
+    opening_session,
+    announcing_companion,
+    opening_companion,
+    own_proposal,
+    companion_proposal
   };
 
   // connection.cpp
@@ -102,13 +118,15 @@ class connection final : private broker_client {
   /// Closes the connection if its credential has ended.
   bool check_credential();
   bytes_view parse(bytes_view input);
-  void dispatch(bytes_view data, bool is_connect);
+  /// False if the packet has to wait.
+  bool dispatch(bytes_view data, bool is_connect);
   [[nodiscard]] bool has_capacity() const;
   [[nodiscard]] bool waits_for_reader() const;
   [[nodiscard]] bool has_uncommitted_packets() const { return last_ordered_response_ >= first_response_; }
   ticket add_response(packet_type type, std::uint16_t packet_id);
   response& response_of(const ticket& waiter) { return responses_[waiter.response - first_response_]; }
-  void submit(broker::action action, ticket waiter = {});
+  void submit(broker::action action, ticket waiter = {}) { submit(*subscriber_, std::move(action), waiter); }
+  void submit(const subscriber& target, broker::action action, ticket waiter = {});
   completion await(const ticket& waiter, std::function<void(connection&, const verdict&)> then = {});
   void settle(const ticket& waiter, const verdict& outcome);
   void send_responses();
@@ -122,17 +140,26 @@ class connection final : private broker_client {
   void on(const disconnect_packet& packet);
   void on_login(const login& outcome);
   void on_broker_loaded() override;
+  [[nodiscard]] bytes connack_properties(const connect_packet& packet) const;
+  void submit_open();
   void on_opened(const operation_result& result);
-  void send_connack(bool resumed);
+  [[nodiscard]] bool is_permitted(const broker::session& stored) const;
+  subscriber* attach(const broker::session& stored);
+  void open_companion(std::uint64_t epoch);
+  void on_companion_opened(const operation_result& result);
   void check_permissions();
   void end_session(bool keep_will);
-  void on_disconnected(reason why) override;
+  void on_disconnected(const broker::session& ended, reason why) override;
+  void on_stalled() override;
+  [[nodiscard]] bool uses(std::uint16_t partition) const override;
   void on_broker_failed(std::string_view why) override { close(reason::server_unavailable, why); }
 
   // connection_publish.cpp
   void on(const publish_packet& packet);
   bool resolve_alias(const publish_packet& packet, message_view& message);
+  [[nodiscard]] bool is_reserved_for_others(std::string_view topic) const;
   verdict check_topic(std::string_view topic);
+  void submit_message(broker::message message, std::uint16_t packet_id, const ticket& waiter);
   ticket add_message_response(packet_type type, std::uint16_t packet_id, const message_view& message);
   void publish_unacknowledged(const message_view& message, route to);
   void publish_exactly_once(const message_view& message, route to, const ticket& waiter);
@@ -143,24 +170,45 @@ class connection final : private broker_client {
   void on(const subscribe_packet& packet);
   void on(const unsubscribe_packet& packet);
   [[nodiscard]] verdict check_filter(std::string_view filter) const;
+  [[nodiscard]] bool needs_companion(const subscribe_packet& packet) const;
+  /// The session that has, or would have, this subscription.
+  [[nodiscard]] subscriber& holder_of(std::string_view filter) const;
+  template <class Filters, class Projection>
+  bool check_syntax(const Filters& filters, Projection filter_of);
+  /// Starts what a new or resumed subscription needs. Without a waiter, the session was resumed.
+  void start(const broker::subscription& subscription, const ticket& waiter);
   void start_service(const broker::subscription& subscription, const ticket& waiter);
   void on_subscribed(const broker::subscription& subscription) override;
   void on_unsubscribed(const broker::subscription& subscription) override;
 
+  // connection_retained.cpp
+  void start_scan(const broker::subscription& subscription, const ticket& waiter);
+  /// Null if the scan has ended, or has to wait.
+  const broker::sequenced* next_retained(const std::string& filter, retained_scan& scan);
+  void deliver_retained();
+
   // connection_deliver.cpp
   void on(const ack_packet& packet);
   void deliver();
-  void deliver_queued();
+  void deliver_directly();
+  void propose_deliveries();
+  void propose(const subscriber& target, broker::action action);
+  /// Whether the deliveries that were spilled are all in the outbox. Otherwise it fetches them.
+  bool has_all_deliveries(const subscriber& target);
+  [[nodiscard]] std::size_t free_slots(std::size_t window) const;
   void deliver_pushed();
+  void release_held();
   void save_progress();
-  template <class Take>
-  std::vector<broker::advance> scan_retained(Take take);
-  void send_now(const message_view& message, std::span<const std::uint32_t> identifiers) override;
+  void save_sent() override;
+  void send_now(const message_view& message, std::span<const std::uint32_t> identifiers,
+                std::uint16_t partition) override;
+  void on_routed(std::uint64_t source) override { out_.held().on_routed(source); }
   void on_queued() override { wake(); }
-  void on_assigned(const broker::delivery& delivery, message_ptr message) override;
-  void propose_deliveries(std::size_t size_bytes_max) override;
+  void on_assigned(const broker::delivery& delivery, message_ptr message, bool is_repeat) override;
 
   [[nodiscard]] const broker::session& session() const { return *subscriber_->session; }
+  [[nodiscard]] std::uint16_t partition() const { return partition_of(session().number); }
+  [[nodiscard]] const session_store& store() const { return broker_->store(partition()); }
 
   server& host_;
   const std::uint64_t id_;
@@ -174,10 +222,15 @@ class connection final : private broker_client {
   std::shared_ptr<client_access> access_;
   tenant_broker* broker_ = nullptr;
   subscriber* subscriber_ = nullptr;  ///< while it is open
+  /// Outside the main partition: the session there that has its shared subscriptions. Null until it has one.
+  subscriber* companion_ = nullptr;
 
   fifo<response> responses_;
   std::uint64_t first_response_ = 1, qos2_count_ = 0;
   std::uint64_t last_ordered_response_ = 0;  ///< of the last packet that became an operation
+  std::uint64_t stored_through_ = 0;         ///< its last message, or the will before it, is at or before this one
+  std::uint64_t sent_through_ = 0;           ///< the last message of its queue that was sent before it was assigned
+  std::size_t unsaved_ = 0;                  ///< the number of those that the store does not know of
   std::size_t stored_followers_ = 0;         ///< QoS 0 messages in a row that were stored only to keep their order
   std::size_t unconfirmed_bytes_ = 0, accounted_bytes_ = 0;
   std::size_t private_bytes_ = 0;  ///< of the messages in `pushed_` that came from send_private()
@@ -198,8 +251,13 @@ class connection final : private broker_client {
   phase phase_ = phase::awaiting_connect;
   bool explains_ = true;  ///< reason strings in acknowledgements
   bool awake_ = false, heard_ = false, input_ended_ = false;
-  bool has_whole_packet_ = false;                ///< in `input_`, while that is paused
-  bool congested_ = false, in_service_ = false;  ///< either pauses the input
+  bool has_whole_packet_ = false;                                           ///< in `input_`, while that is paused
+  bool congested_ = false, in_service_ = false, awaits_companion_ = false;  ///< each pauses the input
+  bool is_bridge_ = false;
+  bool is_proposing_ = false, companion_is_proposing_ = false;  ///< an operation that adds deliveries is pending
+  bool is_scanning_ = false;   ///< until the last retained message is sent, nothing else is
+  bool was_diverted_ = false;  ///< until the last message of its stored queue is sent
+  bool has_more_to_scan_ = false;
 };
 
 }  // namespace bv::mqtt

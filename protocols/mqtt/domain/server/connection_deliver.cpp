@@ -1,133 +1,176 @@
-// Messages to the client. Those of a persistent session become stored deliveries before they are sent. A session that
-// ends with its connection needs no such record, and its messages are sent at once.
+// Messages to the client. A session that ends with its connection gets them at once. A persistent session gets a QoS 1
+// message at once too, and stores a little later what is still unacknowledged; after a crash, it is sent again. Other
+// messages become stored deliveries before they are sent.
 #include <algorithm>
 
+#include "base/mutation.hpp"
 #include "protocols/mqtt/domain/server/server.hpp"
 
 namespace bv::mqtt {
 namespace {
 
-constexpr std::size_t stored_window_max = 512;
-/// Above this many unsent bytes, QoS 0 messages are dropped.
+constexpr std::size_t stored_window_max = 512, unsaved_max = 1024;
+constexpr std::size_t proposed_payload_bytes_max = std::size_t{4} << 20U;
+/// Above this many unsent bytes, QoS 0 messages are dropped. As many may be held.
 constexpr std::size_t backlog_bytes_max = std::size_t{4} << 20U, short_backlog_bytes_max = std::size_t{16} << 10U;
+/// A QoS 0 message waits at most this long for earlier messages, unless those are retained ones.
+constexpr duration hold_time_max = std::chrono::seconds{2};
 constexpr std::size_t private_bytes_max = std::size_t{16} << 20U;
 
-std::vector<std::uint32_t> identifiers_of(const broker::subscription& subscription) {
-  if (subscription.identifier == 0) return {};
-  return {subscription.identifier};
-}
-
-broker::delivery delivery_of(const queue_entry& entry) {
-  return {
-      .sequence = entry.message->sequence, .qos = entry.qos, .retain = entry.retain, .identifiers = entry.identifiers};
+auto first_after(fifo<queue_entry>& queue, std::uint64_t sequence) {
+  return std::ranges::upper_bound(queue, sequence, {},
+                                  [](const queue_entry& entry) { return entry.message->sequence; });
 }
 
 }  // namespace
 
-void connection::send_now(const message_view& message, std::span<const std::uint32_t> identifiers) {
-  if (!subscriber_->queue.empty()) deliver_queued();  // earlier messages go first if they can
-  out_.send_unacknowledged(message, identifiers,
-                           host_.buffers().is_short_for(peer_.prefix) ? short_backlog_bytes_max : backlog_bytes_max);
+void connection::send_now(const message_view& message, std::span<const std::uint32_t> identifiers,
+                          std::uint16_t source) {
+  const auto limit = host_.buffers().is_short_for(peer_.prefix) ? short_backlog_bytes_max : backlog_bytes_max;
+  wake();
+  if (!is_scanning_ && !session().diverted && !was_diverted_ && !out_.held().must_wait(source))
+    return out_.send_unacknowledged(message, identifiers, limit);
+  out_.held().add(source, message, identifiers, host_.env().uptime());
+  if (out_.held().size_bytes() <= limit) return;
+  // A message may be dropped now, so a scan can no longer leave out the topics that have changed since it began.
+  for (auto& [filter, scan] : scans_) scan.through = UINT64_MAX;
+  out_.held().release_overdue({}, limit,
+                              [&](const message_view& oldest, std::span<const std::uint32_t> its_identifiers) {
+                                out_.send_unacknowledged(oldest, its_identifiers, limit);
+                              });
+}
+
+void connection::release_held() {
+  const bool is_idle = !is_proposing_ && !out_.has_unsent();
+  is_scanning_ = !scans_.empty() || (is_scanning_ && !is_idle);
+  if (was_diverted_ && !session().diverted && is_idle) out_.held().on_all_sent();
+  was_diverted_ = session().diverted || (was_diverted_ && !is_idle);
+  out_.keep_held(is_scanning_ || was_diverted_);
+  if (out_.held().empty() || is_scanning_) return;
+  out_.release_held();
+  out_.held().release_overdue(host_.env().uptime() - hold_time_max, SIZE_MAX,
+                              [this](const message_view& message, std::span<const std::uint32_t> identifiers) {
+                                out_.send_unacknowledged(message, identifiers, backlog_bytes_max);
+                              });
+}
+
+void connection::on_assigned(const broker::delivery& delivery, message_ptr message, bool is_repeat) {
+  out_.add({delivery, std::move(message), is_repeat});
   wake();
 }
 
-void connection::on_assigned(const broker::delivery& delivery, message_ptr message) {
-  out_.add({delivery, std::move(message)});
-  wake();
+std::size_t connection::free_slots(std::size_t window) const {
+  const bool one_each = session().persistent && store().is_throttled(session(), host_.env().options.state_bytes_max);
+  return out_.has_room() ? out_.free_slots(one_each ? 1 : window) : 0;
 }
 
-/// Offers the retained messages of new subscriptions in the order of their topics, until `take` returns false. Returns
-/// the progress of a persistent session, which is to be stored after the deliveries.
-template <class Take>
-std::vector<broker::advance> connection::scan_retained(Take take) {
-  std::vector<broker::advance> progress;
-  const auto& retained = broker_->store().retained();
-  for (; !scans_.empty(); scans_.erase(scans_.begin())) {
-    auto& [filter, scan] = *scans_.begin();
-    const auto& subscription = *session().subscriptions.find(filter);
-    const auto prefix = literal_prefix(filter);
-    const bool is_exact = prefix.size() == filter.size();
-    bool stopped = false;
-    auto next = scan.after.empty() ? retained.lower_bound(prefix) : retained.upper_bound(scan.after);
-    for (; next != retained.end() && (is_exact ? next->first == prefix : next->first.starts_with(prefix)); ++next) {
-      const auto& [topic, kept] = *next;
-      if (kept.sequence > scan.through || !matches(filter, topic)) continue;
-      if (subscription.no_local && kept.sender == session().number) continue;
-      stopped = !take(kept, broker::delivery{.sequence = kept.sequence,
-                                             .qos = std::min(kept.message.qos, subscription.qos),
-                                             .retain = true,
-                                             .identifiers = identifiers_of(subscription),
-                                             .retained_topic = topic});
-      if (stopped) break;
-      scan.after = topic;
+void connection::deliver_directly() {
+  auto& queue = subscriber_->queue;
+  if (queue.empty()) return;
+  if (!session().persistent) {
+    for (; !queue.empty() && free_slots(out_.window()) > 0; subscriber_->pop()) {
+      out_.add({queue.front().delivery(), queue.front().message});
+      out_.send_waiting();
     }
-    if (session().persistent && (!stopped || !scan.after.empty()))
-      progress.push_back({filter, scan.through, stopped ? scan.after : ""});
-    if (stopped) break;
+    return;
   }
-  return progress;
+  if (!store().rows() || session().diverted || is_proposing_) return;
+  auto slots = free_slots(out_.window());
+  for (auto next = first_after(queue, sent_through_);
+       next != queue.end() && next->qos == 1 && slots-- > 0 && out_.has_room(); ++next) {
+    out_.add({.delivery = next->delivery(), .message = next->message, .is_unsaved = true});
+    out_.send_waiting();
+    sent_through_ = next->message->sequence;
+    ++unsaved_;
+  }
+  if (unsaved_ >= unsaved_max) save_sent();
 }
 
-/// Of a session that is not persistent.
-void connection::deliver_queued() {
-  if (session().persistent) return;
-  const auto has_room = [&] { return out_.has_room() && out_.free_slots(out_.window()) > 0; };
-  scan_retained([&](const broker::sequenced& kept, broker::delivery delivery) {
-    if (!has_room()) return false;
-    out_.add({std::move(delivery), broker_->queues().share(kept.message, {kept.sequence, kept.at, kept.sender})});
-    out_.send_waiting();
-    return true;
-  });
-  for (auto& queue = subscriber_->queue; !queue.empty() && scans_.empty() && has_room(); subscriber_->pop()) {
-    out_.add({delivery_of(queue.front()), queue.front().message});
-    out_.send_waiting();
-  }
+void connection::propose(const subscriber& target, broker::action action) {
+  const bool is_own = &target == subscriber_;
+  (is_own ? is_proposing_ : companion_is_proposing_) = true;
+  submit(target, std::move(action), {id_, 0, is_own ? own_proposal : companion_proposal});
 }
 
-void connection::propose_deliveries(std::size_t size_bytes_max) {
-  save_progress();
-  const bool one_each = broker_->store().is_throttled(session(), host_.env().options.state_bytes_max);
-  auto slots = out_.has_room() ? out_.free_slots(one_each ? 1 : stored_window_max) : 0;
+bool connection::has_all_deliveries(const subscriber& target) {
+  if (!target.session->diverted) return true;
+  const auto count = std::ranges::count(target.session->deliveries, true, &broker::delivery::spilled);
+  if (count > 0 && !is_proposing_ && !congested_ && out_.has_room() && !out_.has_unsent())
+    propose(target, broker::fetch{.count = static_cast<std::uint16_t>(count)});
+  return count == 0;
+}
+
+/// One proposal is pending at a time, so the queue shows what is unassigned.
+void connection::propose_deliveries() {
+  auto& queue = subscriber_->queue;
+  if (!session().persistent || is_proposing_ || congested_ || (queue.empty() && !session().diverted)) return;
+  auto slots = free_slots(stored_window_max);
+  if (slots == 0) return;
+  if (queue.empty()) {
+    if (!out_.has_unsent()) propose(*subscriber_, broker::fetch{.count = static_cast<std::uint16_t>(slots)});
+    return;
+  }
+  auto next = first_after(queue, sent_through_);
+  if (session().diverted) save_sent();
+  if (next == queue.end() || (next->qos == 1 && store().rows() && !session().diverted)) return;
+  save_sent();
   broker::assign assignment;
-  std::size_t size = 0, payload_bytes = 0;
-  const auto take = [&](const broker::sequenced& message, broker::delivery delivery) {
-    if (slots == 0 || size >= size_bytes_max || payload_bytes >= backlog_bytes_max) return false;
-    --slots;
-    size += size_bytes(delivery);
-    payload_bytes += size_bytes(message.message);
-    assignment.deliveries.push_back(std::move(delivery));
-    return true;
-  };
-  auto progress = scan_retained(take);
-  for (const auto& entry : subscriber_->queue) {
-    if (!scans_.empty() || !take(*entry.message, delivery_of(entry))) break;
-    assignment.cursor = entry.message->sequence;
+  for (std::size_t size = 0; next != queue.end() && slots-- > 0 && size < proposed_payload_bytes_max; ++next) {
+    size += size_bytes(next->message->message) + 16 * size_bytes(assignment.deliveries.emplace_back(next->delivery()));
+    assignment.cursor = next->message->sequence;
   }
-  if (!assignment.deliveries.empty()) submit(std::move(assignment));
-  for (auto& step : progress) submit(std::move(step));
+  propose(*subscriber_, std::move(assignment));
 }
 
 void connection::deliver() {
   out_.send_waiting();
-  deliver_queued();
+  save_progress();
+  // The stored queue of a companion has only deliveries that were sent before.
+  if (companion_ && companion_->session->diverted && !companion_is_proposing_ && out_.has_room() && !out_.has_unsent())
+    propose(*companion_, broker::fetch{.count = stored_window_max});
+  const bool may_continue = has_all_deliveries(*subscriber_);
+  if (may_continue && !scans_.empty()) deliver_retained();
+  if (closed()) return;
+  release_held();
+  if (may_continue && !is_scanning_) {
+    deliver_directly();
+    propose_deliveries();
+  }
   deliver_pushed();
   save_progress();
-  const bool has_work = !subscriber_->queue.empty() || !scans_.empty();
-  if (session().persistent && has_work && out_.has_room() && out_.free_slots(stored_window_max) > 0)
-    broker_->request_proposal(id_);
 }
 
 void connection::save_progress() {
-  if (auto completed = out_.take_completed(); !completed.empty()) submit(broker::acknowledge{std::move(completed)});
+  auto completed = out_.take_completed();
+  const auto of_companion =
+      std::ranges::partition(completed, [](std::uint16_t id) { return !companion_ids.contains(id); });
+  if (companion_ && !of_companion.empty())
+    submit(*companion_, broker::acknowledge{{of_companion.begin(), of_companion.end()}});
+  completed.erase(of_companion.begin(), of_companion.end());
+  if (!completed.empty()) submit(broker::acknowledge{std::move(completed)});
   for (auto& [filter, position] : std::exchange(positions_, {}))
     submit(broker::advance{filter, 0, std::move(position)});
+}
+
+void connection::save_sent() {
+  if (std::exchange(unsaved_, 0) == 0) return;
+  save_progress();  // it may free an identifier that is in use again
+  auto unacknowledged = out_.take_unsaved();
+  if (mutated("mqtt-sent-counts-as-acknowledged")) unacknowledged.clear();
+  submit(broker::assign{std::move(unacknowledged), sent_through_});
 }
 
 void connection::on(const ack_packet& packet) {
   if (packet.type == packet_type::pubrel) return on_release(packet.packet_id);
   auto* const sent = out_.find_sent(packet.packet_id);
   if (!sent) {
-    if (packet.type == packet_type::pubrec && !is_failure(packet.code))
+    // A delivery whose message is still being fetched keeps its identifier.
+    const auto* const holder = companion_ids.contains(packet.packet_id) ? companion_ : subscriber_;
+    const bool is_known =
+        holder && std::ranges::any_of(holder->session->deliveries, [&](const broker::delivery& delivery) {
+          return delivery.spilled && delivery.packet_id == packet.packet_id;
+        });
+    if (packet.type == packet_type::pubrec && !is_failure(packet.code) && !is_known)
       append_ack(out_.data(), {packet_type::pubrel, packet.packet_id, reason::packet_id_not_found}, protocol_);
     return;
   }
@@ -139,7 +182,9 @@ void connection::on(const ack_packet& packet) {
   delivery.released = true;
   const auto waiter = add_response(packet_type::pubrel, packet.packet_id);
   // After PUBREL the client forgets the identifier, so no node may send the message again.
-  if (packet.packet_id <= stored_packet_id_max) submit(broker::receive{packet.packet_id}, waiter);
+  if (!unstored_ids.contains(packet.packet_id))
+    submit(companion_ids.contains(packet.packet_id) ? *companion_ : *subscriber_, broker::receive{packet.packet_id},
+           waiter);
 }
 
 void connection::push(pushed_message message) {
@@ -172,7 +217,7 @@ void connection::deliver_pushed() {
     if (subscription && is_message) {
       const auto qos = std::min({subscription->qos, next.message.qos, std::uint8_t{1}});
       out_.add({{.qos = qos, .identifiers = identifiers_of(*subscription)},
-                broker_->queues().share(next.message, {0, host_.env().clock.now(), 0}),
+                broker_->queues().share(next.message, {.at = host_.env().clock.now()}),
                 false,
                 std::move(remember)});
       out_.send_waiting();

@@ -17,11 +17,17 @@ bool connection::resolve_alias(const publish_packet& packet, message_view& messa
   return !closed();
 }
 
+/// A Mosquitto bridge reports whether it is connected on a topic with its client ID.
+bool connection::is_reserved_for_others(std::string_view topic) const {
+  return is_reserved(topic) && topic != "$SYS/broker/connection/" + client_id_ + "/state";
+}
+
 verdict connection::check_topic(std::string_view topic) {
   if (topic == permitted_topic_) return {};
   const auto to = access_->route_of(topic);
   if (to != route::service) {
-    if (is_reserved(topic)) return {reason::topic_name_invalid, "topics below $bv, $SYS and $share are reserved"};
+    if (is_reserved_for_others(topic))
+      return {reason::topic_name_invalid, "topics below $bv, $SYS and $share are reserved"};
     if (auto allowed = access_->may_publish(topic); is_failure(allowed.code)) return allowed;
   }
   permitted_topic_ = topic;
@@ -56,7 +62,13 @@ void connection::on(const publish_packet& packet) {
   const auto waiter = add_message_response(type, packet.packet_id, message);
   if (message.qos == 2) return publish_exactly_once(message, permitted_route_, waiter);
   if (permitted_route_ != route::broker) access_->handle(message, {}, await(waiter));
-  if (permitted_route_ != route::service) submit(broker::send{copy_of(message)}, waiter);
+  if (permitted_route_ != route::service) submit_message(copy_of(message), 0, waiter);
+}
+
+void connection::submit_message(broker::message message, std::uint16_t packet_id, const ticket& waiter) {
+  response_of(waiter).is_retained = message.retain;
+  const bool is_strict = message.retain && message.qos > 0 && protocol_ == version::v5;
+  submit(broker::send{std::move(message), packet_id, is_strict}, waiter);
 }
 
 ticket connection::add_message_response(packet_type type, std::uint16_t packet_id, const message_view& message) {
@@ -70,21 +82,21 @@ void connection::publish_unacknowledged(const message_view& message, route to) {
   const bool must_store =
       message.retain || message.payload.size() + message.properties.size() > tenant_broker::unstored_bytes_max;
   const bool is_stored = to != route::service && (must_store || has_uncommitted_packets());
-  if (to != route::service && !is_stored) broker_->route_now(message, session().number);
+  if (to != route::service && !is_stored) broker_->route_now(message, session().number, stored_through_);
   if (to == route::broker && !is_stored) return;
   // A response without a packet limits what is pending.
   const auto waiter = add_message_response(packet_type::none, 0, message);
   if (to != route::broker) access_->handle(message, {}, await(waiter));
   if (!is_stored) return;
   const auto followers = must_store ? 0 : stored_followers_ + 1;
-  submit(broker::send{copy_of(message)}, waiter);
+  submit_message(copy_of(message), 0, waiter);
   stored_followers_ = followers;
 }
 
 void connection::publish_exactly_once(const message_view& message, route to, const ticket& waiter) {
   const auto packet_id = response_of(waiter).packet_id;
   unreleased_.insert(packet_id);
-  if (to == route::broker) return submit(broker::send{copy_of(message), packet_id}, waiter);
+  if (to == route::broker) return submit_message(copy_of(message), packet_id, waiter);
   // The service acts before the identifier is stored; otherwise a crash in between would lose the message. Its key
   // makes a repetition harmless: a client repeats messages in order, so this one has the same count again.
   const auto key = to == route::both
@@ -108,7 +120,7 @@ void connection::record_served(const broker::message& message, const ticket& wai
     // If the store rejects it, its count stays behind, so no later message may get a key until the result is known.
     in_service_ = pubrec.pauses_input = unreleased_.size() > unreleased_guaranteed;
   }
-  submit(broker::send{message, pubrec.packet_id}, waiter);
+  submit_message(message, pubrec.packet_id, waiter);
 }
 
 void connection::on_release(std::uint16_t packet_id) {

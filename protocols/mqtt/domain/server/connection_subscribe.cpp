@@ -1,6 +1,7 @@
 // SUBSCRIBE and UNSUBSCRIBE (MQTT 5, sections 3.8 to 3.11).
 #include <algorithm>
 
+#include "base/mutation.hpp"
 #include "protocols/mqtt/domain/server/server.hpp"
 
 namespace bv::mqtt {
@@ -19,9 +20,27 @@ verdict connection::check_filter(std::string_view filter) const {
   return access_->may_subscribe(unshared(filter));
 }
 
+bool connection::needs_companion(const subscribe_packet& packet) const {
+  return !companion_ && partition() != main_partition &&
+         std::ranges::any_of(packet.filters, is_shared, &filter_request::filter);
+}
+
+subscriber& connection::holder_of(std::string_view filter) const {
+  return companion_ && is_shared(filter) ? *companion_ : *subscriber_;
+}
+
+/// Before version 5, a filter that the standard forbids closes the connection (MQTT-4.8.0-1).
+template <class Filters, class Projection>
+bool connection::check_syntax(const Filters& filters, Projection filter_of) {
+  if (filters.size() > filters_per_packet_max)
+    close(reason::quota_exceeded, "a packet has at most 10,000 topic filters");
+  else if (protocol_ != version::v5 && !std::ranges::all_of(filters, is_well_formed_filter, filter_of))
+    close(reason::topic_filter_invalid, filter_rule);
+  return !closed();
+}
+
 void connection::on(const subscribe_packet& packet) {
-  if (packet.filters.size() > filters_per_packet_max)
-    return close(reason::quota_exceeded, "a packet has at most 10,000 topic filters");
+  if (!check_syntax(packet.filters, &filter_request::filter)) return;
   auto waiter = add_response(packet_type::suback, packet.packet_id);
   auto& suback = response_of(waiter);
   suback.codes.assign(packet.filters.size(), '\0');
@@ -40,36 +59,39 @@ void connection::on(const subscribe_packet& packet) {
       const bool served = !is_shared(request.filter) && access_->source_of(request.filter) == route::service;
       broker::subscription subscription{.filter = std::string(request.filter),
                                         .qos = served ? std::min<std::uint8_t>(request.qos, 1) : request.qos,
-                                        .no_local = request.no_local,
-                                        .retain_as_published = request.retain_as_published,
+                                        .no_local = request.no_local || (is_bridge_ && !is_shared(request.filter)),
+                                        .retain_as_published = request.retain_as_published || is_bridge_,
                                         .identifier = packet.subscription_id,
                                         .served = served,
                                         .position = std::string(positioned ? position : "")};
-      submit(broker::add_subscription{std::move(subscription), static_cast<std::uint8_t>(request.retained)}, waiter);
+      submit(holder_of(request.filter),
+             broker::add_subscription{std::move(subscription), static_cast<std::uint8_t>(request.retained)}, waiter);
     }
     ++waiter.slot;
   }
 }
 
 void connection::on(const unsubscribe_packet& packet) {
-  if (packet.filters.size() > filters_per_packet_max)
-    return close(reason::quota_exceeded, "a packet has at most 10,000 topic filters");
+  if (!check_syntax(packet.filters, std::identity{})) return;
   auto waiter = add_response(packet_type::unsuback, packet.packet_id);
   response_of(waiter).codes.assign(packet.filters.size(), '\0');
   for (const auto filter : packet.filters) {
     if (is_valid_filter(filter))
-      submit(broker::remove_subscription{std::string(filter)}, waiter);
+      submit(holder_of(filter), broker::remove_subscription{std::string(filter)}, waiter);
     else
       response_of(waiter).codes[waiter.slot] = static_cast<char>(reason::topic_filter_invalid);
     ++waiter.slot;
   }
 }
 
-void connection::on_subscribed(const broker::subscription& subscription) {
-  last_subscribed_ = &subscription;
-  if (subscription.retained_through == 0) return;
-  scans_[subscription.filter] = {subscription.retained_after, subscription.retained_through};
-  wake();
+void connection::on_subscribed(const broker::subscription& subscription) { last_subscribed_ = &subscription; }
+
+/// QoS 0 messages are routed by each node's copy of the subscriptions, so the SUBACK waits until the others have it.
+void connection::start(const broker::subscription& subscription, const ticket& waiter) {
+  if (subscription.retained_through != 0) start_scan(subscription, waiter);
+  if (waiter.connection != 0 && !subscription.served && broker_->has_peers() && !mutated("mqtt-suback-before-peers"))
+    broker_->confirm(await(waiter));
+  start_service(subscription, waiter);
 }
 
 void connection::on_unsubscribed(const broker::subscription& subscription) {
@@ -77,7 +99,6 @@ void connection::on_unsubscribed(const broker::subscription& subscription) {
   access_->stop(subscription.filter);
 }
 
-/// Without a waiter, the session was resumed.
 void connection::start_service(const broker::subscription& subscription, const ticket& waiter) {
   if (is_shared(subscription.filter) || access_->source_of(subscription.filter) == route::broker) return;
   const bool resumed = waiter.connection == 0;

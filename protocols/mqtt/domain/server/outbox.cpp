@@ -61,6 +61,44 @@ void outbox::send_unacknowledged(const message_view& message, std::span<const st
   write({.message = message, .subscription_ids = identifiers});
 }
 
+void outbox::release_held() {
+  if (held_.empty() || keeps_held_) return;
+  held_.release([this](const message_view& message, std::span<const std::uint32_t> identifiers) {
+    write({.message = message, .subscription_ids = identifiers});
+  });
+}
+
+bool outbox::write_in_order(const flight& message) {
+  const auto source = message.message ? message.message->source : 0;
+  if (source == 0) return write(message);
+  if (!held_.empty()) held_.on_sent(source - 1);
+  release_held();
+  const bool is_written = write(message);
+  held_.on_sent(source);
+  release_held();
+  return is_written;
+}
+
+/// They are used in turn, so the flights are searched only once per round and once for each that is still in use.
+std::uint16_t outbox::take_eager_id() {
+  do {
+    last_eager_id_ = eager_ids.after(last_eager_id_);
+    if (last_eager_id_ != eager_ids.first && last_eager_id_ <= next_used_eager_id_) continue;
+    next_used_eager_id_ = UINT16_MAX;
+    for (const auto& each : flights_)
+      if (each.delivery.packet_id >= last_eager_id_)
+        next_used_eager_id_ = std::min(next_used_eager_id_, each.delivery.packet_id);
+  } while (last_eager_id_ == next_used_eager_id_);
+  return last_eager_id_;
+}
+
+std::vector<broker::delivery> outbox::take_unsaved() {
+  std::vector<broker::delivery> deliveries;
+  for (auto& each : flights_)
+    if (std::exchange(each.is_unsaved, false)) deliveries.push_back(each.delivery);
+  return deliveries;
+}
+
 std::uint16_t outbox::take_packet_id() {
   if (free_packet_ids_.empty()) return ++last_packet_id_;  // at most a window is in use
   const auto id = free_packet_ids_.back();
@@ -81,13 +119,13 @@ void outbox::add(flight message) {
     flights_.insert(sent_++, std::move(message));
     return;
   }
-  if (delivery.packet_id == 0) delivery.packet_id = take_packet_id();
+  if (delivery.packet_id == 0) delivery.packet_id = message.is_unsaved ? take_eager_id() : take_packet_id();
   flights_.push_back(std::move(message));
 }
 
 void outbox::send_waiting() {
   while (sent_ < flights_.size() && sent_ < window_ && has_room())
-    if (write(flights_[sent_]))
+    if (write_in_order(flights_[sent_]))
       ++sent_;
     else
       finish(sent_);
@@ -110,7 +148,7 @@ void outbox::complete(std::uint16_t packet_id) {
 void outbox::finish(std::size_t index) {
   const auto finished = flights_.take(index);
   const auto packet_id = finished.delivery.packet_id;
-  (packet_id <= stored_packet_id_max ? completed_ : free_packet_ids_).push_back(packet_id);
+  if (!finished.is_unsaved) (unstored_ids.contains(packet_id) ? free_packet_ids_ : completed_).push_back(packet_id);
   if (finished.on_acknowledged) finished.on_acknowledged();
 }
 

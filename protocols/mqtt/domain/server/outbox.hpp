@@ -3,8 +3,8 @@
 #include <map>
 #include <optional>
 
-#include "protocols/mqtt/domain/server/environment.hpp"
-#include "protocols/mqtt/domain/server/router.hpp"
+#include "protocols/mqtt/domain/broker/environment.hpp"
+#include "protocols/mqtt/domain/server/held_messages.hpp"
 
 namespace bv::mqtt {
 
@@ -14,6 +14,7 @@ struct flight {
   message_ptr message;  ///< null if it is no longer known
   bool duplicate = false;
   std::function<void()> on_acknowledged = {};
+  bool is_unsaved = false;  ///< it has one of the `eager_ids`, which the store does not know yet
 };
 
 /// The bytes and the unacknowledged messages for one client, within the limits of its CONNECT (MQTT 5, section 4.9).
@@ -35,11 +36,21 @@ class outbox {
   /// A reason string as a property, if the client takes it.
   [[nodiscard]] bytes explanation(std::string_view detail) const;
 
+  [[nodiscard]] bool fits(std::size_t packet_bytes) const { return packet_bytes <= packet_size_bytes_max_; }
+
   /// Drops the message if more than `backlog_bytes_max` are unsent.
   void send_unacknowledged(const message_view& message, std::span<const std::uint32_t> identifiers,
                            std::size_t backlog_bytes_max);
-  /// A QoS 0 message is sent at once. One without a packet identifier gets one that is not stored.
+  /// The QoS 0 messages that wait for the others. The outbox releases them as it sends those, unless it is told not to.
+  [[nodiscard]] held_messages& held() { return held_; }
+  void keep_held(bool keeps) { keeps_held_ = keeps; }
+  [[nodiscard]] bool keeps_held() const { return keeps_held_; }
+  void release_held();
+  /// A QoS 0 message is sent at once. One without a packet identifier gets one of the `unstored_ids` or `eager_ids`.
   void add(flight message);
+  [[nodiscard]] bool has_unsent() const { return sent_ < flights_.size(); }
+  /// The unacknowledged deliveries that were unsaved. They are no longer.
+  std::vector<broker::delivery> take_unsaved();
   /// Sends what the window allows.
   void send_waiting();
 
@@ -54,7 +65,10 @@ class outbox {
   bool write(publish_packet packet);
   /// False if the message has expired or is too large.
   bool write(const flight& message);
+  /// As write(), between the held messages before and after it.
+  bool write_in_order(const flight& message);
   std::uint16_t take_packet_id();
+  std::uint16_t take_eager_id();
   void finish(std::size_t index);
 
   const runtime::clock& clock_;
@@ -65,7 +79,10 @@ class outbox {
   std::vector<std::uint16_t> completed_, free_packet_ids_;
   std::map<std::string, std::uint16_t, std::less<>> aliases_;
   std::uint32_t packet_size_bytes_max_ = UINT32_MAX;
-  std::uint16_t aliases_max_ = 0, last_packet_id_ = stored_packet_id_max;
+  std::uint16_t aliases_max_ = 0, last_packet_id_ = unstored_ids.first - 1;
+  std::uint16_t last_eager_id_ = 0, next_used_eager_id_ = 0;
+  held_messages held_;
+  bool keeps_held_ = false;
   version protocol_ = version::v3_1_1;
 };
 

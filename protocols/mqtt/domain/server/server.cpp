@@ -33,8 +33,18 @@ void server::run(std::uint64_t id, const connection_handle::job& job) {
 tenant_broker& server::broker_of(const std::string& tenant) {
   auto& broker = tenants_[tenant];
   if (!broker || broker->failed())
-    broker = std::make_unique<tenant_broker>(env_, counts_, tenant, random_.next(), [this] { schedule_flush(); });
+    broker = std::make_unique<tenant_broker>(env_, counts_, tenant, random_.next(),
+                                             tenant_broker::hooks{[this] { schedule_flush(); },
+                                                                  [this](std::string_view other) {
+                                                                    if (!stopping_) broker_of(std::string(other));
+                                                                  }});
   return *broker;
+}
+
+void server::with_broker(const std::string& tenant, std::function<void(tenant_broker*)> then) {
+  if (stopping_) return then(nullptr);
+  if (auto& broker = broker_of(tenant); broker.loaded()) return then(&broker);
+  waiting_for_brokers_.emplace_back(tenant, std::move(then));
 }
 
 std::string server::make_client_id() { return "auto-" + to_hex({random_.next(), random_.next()}); }
@@ -59,13 +69,20 @@ void server::flush() {
 void server::on_forwarded(bytes_view data) {
   broker::forwarded_batch batch;
   if (!broker::decode(data, batch)) return;
-  if (const auto found = tenants_.find(batch.tenant); found != tenants_.end()) found->second->on_forwarded(batch);
+  if (const auto found = tenants_.find(batch.tenant); found != tenants_.end())
+    found->second->on_forwarded(std::move(batch));
 }
 
 void server::tick() {
   for (const auto& [tenant, broker] : tenants_) broker->tick();
   std::erase_if(tenants_, [](const auto& entry) { return entry.second->failed(); });
   if (!stopping_) broker_of(std::string(entity_key::default_tenant));  // its wills and limits need no client
+  std::erase_if(waiting_for_brokers_, [this](const auto& waiting) {
+    const auto found = tenants_.find(waiting.first);
+    if (found != tenants_.end() && !found->second->loaded()) return false;
+    waiting.second(found == tenants_.end() ? nullptr : found->second.get());
+    return true;
+  });
   measure();
   const auto now = env_.uptime();
   if (now - connections_checked_at_ < 3 * tick_interval) return;
@@ -74,18 +91,26 @@ void server::tick() {
 }
 
 void server::measure() {
-  std::size_t sessions = 0, retained = 0, state_bytes = 0, queue_bytes = 0;
+  std::size_t sessions = 0, retained = 0, state_bytes = 0, queue_bytes = 0, stored_queue_bytes = 0;
   for (const auto& [tenant, broker] : tenants_) {
     if (!broker->loaded()) continue;
-    sessions += broker->store().sessions().size();
-    retained += broker->store().retained().size();
-    state_bytes = std::max(state_bytes, broker->store().used_bytes());
     queue_bytes += broker->queue_bytes();
+    for (const auto& link : broker->links()) {
+      const auto& store = link->store();
+      sessions += store.sessions().size() - store.companions().size();
+      retained += store.retained().size();
+      state_bytes = std::max(state_bytes, store.used_bytes());
+      if (!store.rows()) continue;
+      sessions += store.rows()->sessions;
+      retained += store.rows()->retained;
+      stored_queue_bytes += store.rows()->queued_bytes;
+    }
   }
   counts_.sessions.set(sessions);
   counts_.retained.set(retained);
   counts_.state_bytes.set(state_bytes);
   counts_.queue_bytes.set(queue_bytes);
+  counts_.stored_queue_bytes.set(stored_queue_bytes);
 }
 
 void server::shut_down() {

@@ -9,8 +9,8 @@
 
 namespace bv::mqtt {
 
-/// A node's MQTT server: its connections, and a broker for the default tenant and each other that has had a client. It has no thread, socket
-/// or timer, so the simulator runs it too. All calls come from one thread.
+/// A node's MQTT server: its connections, and a broker for the default tenant and each other that has had a client or a
+/// broadcast. It has no thread, socket or timer, so the simulator runs it too. All calls come from one thread.
 class server {
  public:
   static constexpr duration tick_interval = std::chrono::milliseconds{100};
@@ -27,6 +27,8 @@ class server {
   [[nodiscard]] bool idle() const;
   /// Records that a transport had no room for a client.
   void reject_connection(std::string_view address, std::string_view why);
+  /// Calls `then` when the tenant's broker is loaded, or with null if that fails.
+  void with_broker(const std::string& tenant, std::function<void(tenant_broker*)> then);
 
   // For connections.
 
@@ -56,6 +58,7 @@ class server {
   std::shared_ptr<const connection_handle::runner> runner_;
   std::map<std::string, std::unique_ptr<tenant_broker>> tenants_;
   std::map<std::uint64_t, connection*> connections_;
+  std::vector<std::pair<std::string, std::function<void(tenant_broker*)>>> waiting_for_brokers_;
   std::vector<std::uint64_t> awake_;
   std::uint64_t last_id_ = 0;
   buffer_budget buffers_;

@@ -1,5 +1,7 @@
 #include "protocols/mqtt/domain/sim/hosted_server.hpp"
 
+#include "protocols/mqtt/domain/rules/stored_rows.hpp"
+
 namespace bv::mqtt {
 namespace {
 
@@ -22,6 +24,7 @@ server_environment hosted_server::environment(const sim::workload_environment& e
   return {.entities = *this,
           .log = node_.actors().events(),
           .clock = node_.clock(),
+          .rows = node_.actors().projection_of(rows_model),
           .uptime = [this] { return duration{world_.time().now().ns}; },
           .post =
               [this, alive = std::weak_ptr(alive_)](std::function<void()> job) {

@@ -1,11 +1,11 @@
 // covers: protocols/mqtt/domain/rules/*.cpp
 #include <doctest/doctest.h>
 
+#include "protocols/mqtt/domain/broker/batch_writer.hpp"
+#include "protocols/mqtt/domain/broker/queue_policy.hpp"
 #include "protocols/mqtt/domain/rules/session_store.hpp"
 #include "protocols/mqtt/domain/rules/sizes.hpp"
-#include "protocols/mqtt/domain/server/batch_writer.hpp"
 #include "protocols/mqtt/domain/server/buffer_budget.hpp"
-#include "protocols/mqtt/domain/server/queue_policy.hpp"
 
 namespace bv::mqtt {
 namespace {
@@ -303,7 +303,8 @@ TEST_CASE(
       for_each_message(
           event, [&](const broker::message& message, const message_origin&) { in_event.push_back(message.payload); });
       REQUIRE(in_event == f.published);
-      router queues(restored);
+      router queues({});
+      queues.add_partition(main_partition, restored);
       restored.apply(event, queues);
       REQUIRE(restored.to_state() == f.store.to_state());
     }

@@ -1,11 +1,17 @@
-#include "protocols/mqtt/domain/server/batch_writer.hpp"
+#include "protocols/mqtt/domain/broker/batch_writer.hpp"
 
+#include "base/assert.hpp"
 #include "base/overloaded.hpp"
 #include "runtime/replicas/prompt_commit.hpp"
 
 namespace bv::mqtt {
 
 std::size_t size_bytes(const broker::operation& operation) {
+  const auto entries_size = [](const std::vector<broker::entry>& entries) {
+    std::size_t size = 0;
+    for (const auto& entry : entries) size += size_bytes(entry);
+    return size;
+  };
   const auto variable_part =
       overloaded{[](const broker::open& action) {
                    return session_bytes(action.client_id, action.principal) + size_bytes(action.will);
@@ -22,6 +28,10 @@ std::size_t size_bytes(const broker::operation& operation) {
                    for (const auto& delivery : action.deliveries) size += size_bytes(delivery);
                    return size;
                  },
+                 [](const broker::divert& action) { return action.group.size(); },
+                 [](const broker::fetch& action) { return action.group.size(); },
+                 [&](const broker::spill& action) { return action.group.size() + entries_size(action.entries); },
+                 [&](const broker::offer& action) { return entries_size(action.entries); },
                  [](const auto&) { return std::size_t{0}; }};
   return 96 + std::visit(variable_part, operation.action);
 }
@@ -38,15 +48,30 @@ void batch_writer::submit(broker::operation operation, ticket waiter) {
 
 void batch_writer::count(const broker::action& action, std::ptrdiff_t change) {
   using std::holds_alternative;
-  if (holds_alternative<broker::assign>(action) || holds_alternative<broker::assign_shared>(action))
-    assignments_ += change;
-  if (holds_alternative<broker::discard>(action) || holds_alternative<broker::trim_group>(action)) remedies_ += change;
+  const auto names_group = [](const auto& alternative) {
+    if constexpr (requires { alternative.group; })
+      return !alternative.group.empty();
+    else
+      return false;
+  };
+  if (holds_alternative<broker::assign_shared>(action) || std::visit(names_group, action)) group_operations_ += change;
+  if (holds_alternative<broker::discard>(action) || holds_alternative<broker::trim_group>(action) ||
+      holds_alternative<broker::end>(action))
+    remedies_ += change;
 }
 
 void batch_writer::flush() {
   if (in_flight() || pending_.empty()) return;
+  const auto& options = env_.options;
   broker::command command =
-      broker::batch{lease_, env_.node, committed_ + 1, env_.options.state_bytes_max, {}, quota_bytes_limit};
+      broker::batch{.lease = lease_,
+                    .node = env_.node,
+                    .number = committed_ + 1,
+                    .state_bytes_max = options.state_bytes_max,
+                    .quota_bytes = quota_bytes_limit,
+                    .queue_bytes = static_cast<std::uint32_t>(options.queue_bytes_max),
+                    .queue_age_seconds = static_cast<std::uint32_t>(options.queue_age_max / std::chrono::seconds{1}),
+                    .partitions = options.partitions};
   auto& operations = std::get<broker::batch>(command).operations;
   // The batch that opens a lease is empty, because a late copy of it is applied again if the lease has ended.
   for (std::size_t size = 0; has_lease() && sealed_ < pending_.size(); ++sealed_) {
@@ -84,8 +109,9 @@ void batch_writer::tick() {
   if (must_repeat_ && in_flight()) send();
 }
 
-void batch_writer::on_committed() {
-  for (; sealed_ > 0; --sealed_) {
+void batch_writer::on_committed(std::size_t applied) {
+  BV_ASSERT(applied <= sealed_, "an MQTT batch has more results than operations");
+  for (sealed_ = 0; applied > 0; --applied) {
     pending_bytes_ -= pending_.front().size_bytes;
     count(pending_.front().operation.action, -1);
     pending_.pop_front();

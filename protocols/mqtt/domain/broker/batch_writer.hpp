@@ -3,8 +3,8 @@
 #include <deque>
 #include <vector>
 
-#include "protocols/mqtt/domain/server/callback_guard.hpp"
-#include "protocols/mqtt/domain/server/environment.hpp"
+#include "protocols/mqtt/domain/broker/callback_guard.hpp"
+#include "protocols/mqtt/domain/broker/environment.hpp"
 #include "runtime/random.hpp"
 
 namespace bv::mqtt {
@@ -18,11 +18,11 @@ struct ticket {
 
 std::size_t size_bytes(const broker::operation& operation);
 
-/// Writes a node's operations for one tenant in order, exactly once. One batch is in flight, and is repeated until it
+/// Writes a node's operations for one partition in order, exactly once. One batch is in flight, and is repeated until it
 /// appears in the log; meanwhile the next one collects. Server's thread only.
 class batch_writer {
  public:
-  /// A command has at most 1 MiB.
+  /// Only a single operation can make a batch larger.
   static constexpr std::size_t batch_bytes_max = (std::size_t{1} << 20U) - 1024;
 
   /// `env` must outlive it.
@@ -38,8 +38,8 @@ class batch_writer {
     return batch.lease == lease_ && batch.number == committed_ + 1;
   }
   [[nodiscard]] ticket ticket_of(std::size_t operation) const { return pending_[operation].waiter; }
-  /// The batch in flight is in the log.
-  void on_committed();
+  /// The batch in flight is in the log, with so many of its first operations. The others are sent again.
+  void on_committed(std::size_t applied);
   /// The log says that the lease has ended. The batch in flight was not applied, and is sent under a new lease.
   void on_lease_ended();
 
@@ -50,7 +50,7 @@ class batch_writer {
   [[nodiscard]] duration waited() const { return in_flight() ? env_.uptime() - sent_at_ : duration{}; }
   [[nodiscard]] bool idle() const { return pending_.empty() && !in_flight(); }
   [[nodiscard]] std::size_t pending_bytes() const { return pending_bytes_; }
-  [[nodiscard]] bool has_pending_assignments() const { return assignments_ > 0; }
+  [[nodiscard]] bool has_pending_group_operations() const { return group_operations_ > 0; }
   /// Operations that end a session or trim a group.
   [[nodiscard]] bool has_pending_remedies() const { return remedies_ > 0; }
   /// Why the last attempt failed; empty if it did not.
@@ -73,7 +73,7 @@ class batch_writer {
   std::uint64_t lease_, committed_ = 0, attempt_ = 0;
   std::deque<entry> pending_;  ///< the first `sealed_` are in flight
   std::size_t sealed_ = 0, pending_bytes_ = 0;
-  std::ptrdiff_t assignments_ = 0, remedies_ = 0;
+  std::ptrdiff_t group_operations_ = 0, remedies_ = 0;
   bytes command_;
   duration sent_at_{};
   std::string last_error_;

@@ -20,8 +20,11 @@ class fifo {
   T& back() { return items_.back(); }
   auto begin() { return items_.begin() + static_cast<std::ptrdiff_t>(first_); }
   auto end() { return items_.end(); }
+  [[nodiscard]] auto begin() const { return items_.begin() + static_cast<std::ptrdiff_t>(first_); }
+  [[nodiscard]] auto end() const { return items_.end(); }
 
   void push_back(T item) { items_.push_back(std::move(item)); }
+  void pop_back() { size() == 1 ? clear() : items_.pop_back(); }
   void insert(std::size_t index, T item) {
     items_.insert(begin() + static_cast<std::ptrdiff_t>(index), std::move(item));
   }

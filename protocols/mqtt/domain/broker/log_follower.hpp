@@ -3,12 +3,12 @@
 #include <atomic>
 #include <memory>
 
-#include "protocols/mqtt/domain/server/callback_guard.hpp"
-#include "protocols/mqtt/domain/server/environment.hpp"
+#include "protocols/mqtt/domain/broker/callback_guard.hpp"
+#include "protocols/mqtt/domain/broker/environment.hpp"
 
 namespace bv::mqtt {
 
-/// Reads a tenant's broker: its state, then the events since its checkpoint, which hold the queued messages, then each
+/// Reads a partition: its state, then the events since its checkpoint, which hold the queued messages, then each
 /// new event. Server's thread only.
 class log_follower {
  public:
@@ -21,6 +21,8 @@ class log_follower {
     /// Once, after the last earlier event.
     virtual void on_loaded(std::uint64_t offset) = 0;
     virtual void on_event(broker::applied& event, std::uint64_t offset, std::size_t size_bytes) = 0;
+    /// The main partition of another tenant has an event that no node's batch caused.
+    virtual void on_other_tenant(std::string_view tenant) = 0;
     /// Nothing follows it.
     virtual void on_failure(const error& why) = 0;
   };
@@ -30,13 +32,19 @@ class log_follower {
 
   /// Retries a load that has failed, or a read that needs another node.
   void tick();
+  /// Reads a page now. Not from a call of the listener.
+  void read();
+
+  /// Of the entity, with the last event that was read.
+  [[nodiscard]] std::uint64_t version() const { return version_; }
+  [[nodiscard]] storage::event_offset offset() const { return offset_; }
+  [[nodiscard]] storage::event_offset log_end() const { return env_.log.end(shard_); }
 
  private:
   enum class phase : std::uint8_t { idle, viewing, replaying, following, failed };
 
   void load();
   void take_view(const result<runtime::entity_view>& view, storage::event_offset end_before);
-  void read();
   result<bool> read_page();
   void finish_replay();
 

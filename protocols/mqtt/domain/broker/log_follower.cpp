@@ -1,7 +1,10 @@
-#include "protocols/mqtt/domain/server/log_follower.hpp"
+#include "protocols/mqtt/domain/broker/log_follower.hpp"
+
+#include <algorithm>
 
 #include "protocols/mqtt/domain/rules/session_store.hpp"
 #include "runtime/partial/deferred_reads.hpp"
+#include "runtime/replicas/prompt_commit.hpp"
 #include "runtime/shard_of.hpp"
 
 namespace bv::mqtt {
@@ -46,7 +49,7 @@ void log_follower::take_view(const result<runtime::entity_view>& view, storage::
     phase_ = phase::failed;
     return to_.on_failure(decoded.error());
   }
-  const bool has_queues = state.checkpoint.sequence < state.sequence;
+  const bool has_queues = state.checkpoint.sequence < state.sequence && !state.sessions.empty();
   offset_ = has_queues ? storage::event_offset{state.checkpoint.offset} : end_before;
   version_ = view->version;
   phase_ = phase::replaying;
@@ -74,17 +77,26 @@ result<bool> log_follower::read_page() {
   BV_ASSIGN(const auto page, runtime::without_waiting([this] {
               return env_.log.read_kept(shard_, offset_, std::size_t{page_bytes}, interests_);
             }));
+  const auto applied_kinds = applied_ordinals();
   for (const auto& logged : page.events) {
-    if (logged.entity != entity_) continue;
+    if (logged.entity != entity_) {
+      if (logged.entity.id() == broker_id && entity_.id() == broker_id && phase_ == phase::following &&
+          logged.ordinal != ordinal_of<broker::timer_fired>() &&
+          std::ranges::count(applied_kinds, logged.ordinal) > 0 &&
+          logged.correlation != runtime::prompt_commit_correlation)
+        to_.on_other_tenant(logged.entity.tenant());
+      continue;
+    }
     broker::event event;
-    BV_TRY(broker::decode(logged.payload, event));
+    const bool is_applied = std::ranges::count(applied_kinds, logged.ordinal) > 0;
+    if (is_applied) BV_TRY(broker::decode(logged.payload, event));
     if (logged.version <= version_) {
-      to_.on_earlier_event(applied_in(event), logged.offset.value, logged.payload.size());
+      if (is_applied) to_.on_earlier_event(*applied_in(event), logged.offset.value, logged.payload.size());
     } else {
       if (logged.version != ++version_)
         return failure(error_kind::unavailable, "offset_dropped", "retention dropped events before they were read");
       finish_replay();
-      to_.on_event(applied_in(event), logged.offset.value, logged.payload.size());
+      if (is_applied) to_.on_event(*applied_in(event), logged.offset.value, logged.payload.size());
     }
     offset_ = logged.offset;
   }

@@ -1,0 +1,283 @@
+#include "protocols/mqtt/domain/rules/stored_queues.hpp"
+
+#include <algorithm>
+
+#include "base/mutation.hpp"
+#include "protocols/mqtt/domain/rules/sizes.hpp"
+
+namespace bv::mqtt {
+namespace {
+
+/// A larger message that several streams need is stored once.
+constexpr std::size_t copied_message_bytes_max = 512;
+/// What one fetch, or one step of removing messages, may read and write.
+constexpr std::size_t step_bytes_max = std::size_t{2} << 20U;
+/// A stream of spilled messages grows towards lower indexes.
+constexpr std::uint64_t first_spill_index = std::uint64_t{1} << 40U;
+
+}  // namespace
+
+void add_notice(broker::applied& event, broker::notice_kind kind, std::string_view name) {
+  constexpr std::size_t names_max = 16;
+  auto& notices = event.notices;
+  const auto found = std::ranges::find_if(notices, [&](const broker::notice& known) {
+    return known.kind == kind && (known.name == name || notices.size() >= names_max);
+  });
+  ++(found == notices.end() ? notices.emplace_back(broker::notice{kind, std::string(name)}) : *found).count;
+}
+
+message_row stored_queues::read(const stream_row& stream, std::uint64_t index) {
+  return row_from<message_row>(rows_.get(row_key::message(stream.number, index)));
+}
+
+broker::entry stored_queues::entry_of(message_row row) {
+  auto& stored = row.entry.message;
+  if (row.is_shared && !broker::decode(rows_.get(row_key::contents(stored.sequence)).value_or(""), stored.message))
+    stored.message = {};
+  return std::move(row.entry);
+}
+
+void stored_queues::write(stream_row& stream, std::uint64_t index, const message_row& row) {
+  if (stream.number == 0) stream.number = ++totals_.last_stream;
+  rows_.replace(row_key::message(stream.number, index), std::nullopt, to_row(row));
+  stream.size_bytes += row.size_bytes;
+  totals_.queued_bytes += row.size_bytes;
+  if (!stream.quota.empty()) usage_[row_key::usage(stream.quota)].queued_bytes += row.size_bytes;
+}
+
+void stored_queues::remove_first(stream_row& stream, const message_row& first) {
+  rows_.replace(row_key::message(stream.number, stream.first++), to_row(first), std::nullopt);
+  stream.behind += first.readers;
+  stream.size_bytes -= first.size_bytes;
+  totals_.queued_bytes -= first.size_bytes;
+  if (!stream.quota.empty()) usage_[row_key::usage(stream.quota)].queued_bytes -= first.size_bytes;
+  if (!first.is_shared) return;
+  const auto sequence = first.entry.message.sequence;
+  const auto before = rows_.get(row_key::references(sequence));
+  const auto count = row_from<std::uint64_t>(before);
+  rows_.replace(row_key::references(sequence), before, count > 1 ? std::optional(to_row(count - 1)) : std::nullopt);
+  if (count <= 1) rows_.set(row_key::contents(sequence), std::nullopt);
+}
+
+void stored_queues::count_reader(stream_row& stream, std::uint64_t position, bool added) {
+  const auto change = [added](std::uint64_t& count) { added ? ++count : --count; };
+  if (position < stream.first) return change(stream.behind);
+  if (position >= stream.end) return change(stream.at_end);
+  const auto key = row_key::message(stream.number, position);
+  const auto before = rows_.get(key);
+  auto row = row_from<message_row>(before);
+  change(row.readers);
+  rows_.replace(key, before, to_row(row));
+}
+
+void stored_queues::set_quota(stream_row& stream, const std::string& quota) {
+  if (stream.size_bytes > 0 && !stream.quota.empty())
+    usage_[row_key::usage(stream.quota)].queued_bytes -= stream.size_bytes;
+  stream.quota = quota;
+  if (stream.size_bytes > 0 && !quota.empty()) usage_[row_key::usage(quota)].queued_bytes += stream.size_bytes;
+}
+
+void stored_queues::change_route(std::string_view filter, bool added) {
+  auto& count = streams_[row_key::filter_stream(filter)].subscriptions;
+  if (added ? count++ == 0 : --count == 0) routes_.push_back({std::string(filter), !added});
+  if (added && shapes_.add(filter)) shapes_changed_ = true;
+}
+
+void stored_queues::join(const bytes& queue, std::string_view filter, const std::string& quota) {
+  auto& stream = streams_[row_key::filter_stream(filter)];
+  if (!queues_[queue].next.emplace(filter, stream.end).second) return;
+  if (stream.quota != quota) set_quota(stream, stream.readers == 0 ? quota : "");
+  ++stream.readers;
+  ++stream.at_end;
+  ++totals_.readers;
+}
+
+void stored_queues::leave(const bytes& queue, std::string_view filter) {
+  auto& positions = queues_[queue].next;
+  const auto position = positions.find(filter);
+  if (position == positions.end()) return;
+  const auto key = row_key::filter_stream(filter);
+  auto& stream = streams_[key];
+  count_reader(stream, position->second, false);
+  positions.erase(position);
+  --stream.readers;
+  --totals_.readers;
+  trim(key);
+}
+
+void stored_queues::close(const bytes& queue) {
+  auto& stored = queues_[queue];
+  while (!stored.next.empty()) leave(queue, std::string(stored.next.begin()->first));
+  if (stored.spill_stream == 0) return;
+  const auto key = row_key::spill_stream(std::exchange(stored.spill_stream, 0));
+  auto& stream = streams_[key];
+  stream.readers = stream.behind = 0;
+  trim(key);
+}
+
+void stored_queues::trim(const bytes& stream_key) {
+  for (auto& stream = streams_[stream_key]; stream.first < stream.end && stream.behind == 0;) {
+    if (rows_.work_bytes() > step_bytes_max) {
+      if (!rows_.get(row_key::due(event_.at, stream_key))) rows_.add_due(event_.at, stream_key);
+      return;
+    }
+    const auto first = read(stream, stream.first);
+    if (first.readers > 0 && !mutated("mqtt-stream-trimmed-for-one-reader")) return;
+    remove_first(stream, first);
+  }
+}
+
+std::optional<broker::notice_kind> stored_queues::lapse_of(const broker::sequenced& message) const {
+  if (const auto expiry = expiry_of(message); expiry != timestamp{} && expiry <= event_.at)
+    return broker::notice_kind::expired;
+  if (event_.at - message.at > std::chrono::seconds{totals_.queue_age_seconds}) return broker::notice_kind::queue_age;
+  return std::nullopt;
+}
+
+bool stored_queues::exceeds_quota(const stream_row& stream, std::size_t added_bytes) {
+  return !stream.quota.empty() && usage_[row_key::usage(stream.quota)].queued_bytes + added_bytes > totals_.queue_bytes;
+}
+
+/// It removes a little more than a message can add, so a limit that was lowered takes effect gradually.
+void stored_queues::enforce_limits(stream_row& stream, std::string_view filter) {
+  constexpr std::size_t removals_max = 16;
+  const auto added_bytes = read(stream, stream.end - 1).size_bytes;
+  for (std::size_t count = 0, size = 0; stream.first < stream.end && (count < removals_max || size < added_bytes);
+       ++count) {
+    const auto first = read(stream, stream.first);
+    auto why = lapse_of(first.entry.message);
+    const bool is_full =
+        (stream.size_bytes > totals_.queue_bytes && stream.first + 1 < stream.end) || exceeds_quota(stream, 0);
+    if (!why && is_full) why = broker::notice_kind::queue_full;
+    if (!why) return;
+    remove_first(stream, first);
+    size += first.size_bytes;
+    if (stream.behind > 0) add_notice(event_, *why, filter);
+  }
+}
+
+void stored_queues::append(const broker::message& message, const message_origin& origin) {
+  if (message.qos == 0 || totals_.readers == 0) return;
+  std::vector<std::pair<std::string, stream_row*>> targets;
+  shapes_.for_each_candidate(message.topic, [&](std::string_view filter) {
+    if (auto& stream = streams_[row_key::filter_stream(filter)]; stream.readers > 0)
+      targets.emplace_back(filter, &stream);
+  });
+  if (targets.empty()) return;
+  message_row row{.size_bytes = size_bytes(message), .entry = {{message, origin.sequence, origin.at, origin.sender}}};
+  row.is_shared = targets.size() > 1 && row.size_bytes > copied_message_bytes_max;
+  if (row.is_shared) {
+    rows_.replace(row_key::contents(origin.sequence), std::nullopt, broker::encode(message));
+    rows_.replace(row_key::references(origin.sequence), std::nullopt, to_row(targets.size()));
+    row.entry.message.message = {.lifetime_seconds = message.lifetime_seconds};
+  }
+  for (const auto& [filter, stream] : targets) {
+    row.readers = std::exchange(stream->at_end, 0);
+    write(*stream, stream->end++, row);
+  }
+  for (const auto& [filter, stream] : targets) enforce_limits(*stream, filter);
+}
+
+/// A message that was sent before is never dropped, because its client may still know its packet identifier.
+void stored_queues::prepend(const bytes& queue, std::string_view name, const std::string& quota,
+                            const std::vector<broker::entry>& entries) {
+  if (entries.empty()) return;
+  auto& number = queues_[queue].spill_stream;
+  const bool is_new = number == 0;
+  if (is_new) number = ++totals_.last_stream;
+  auto& stream = streams_[row_key::spill_stream(number)];
+  if (is_new)
+    stream = {.number = number,
+              .first = first_spill_index,
+              .end = first_spill_index,
+              .readers = 1,
+              .behind = 1,
+              .quota = quota};
+  for (auto entry = entries.rbegin(); entry != entries.rend(); ++entry) {
+    const auto size = size_bytes(entry->message.message);
+    auto why = lapse_of(entry->message);
+    if (!why && stream.size_bytes > 0 &&
+        (stream.size_bytes + size > totals_.queue_bytes || exceeds_quota(stream, size)))
+      why = broker::notice_kind::queue_full;
+    if (why && entry->delivery.packet_id == 0)
+      add_notice(event_, *why, name);
+    else
+      write(stream, --stream.first, {.size_bytes = size, .entry = *entry});
+  }
+}
+
+struct stored_queues::stream_reader {
+  std::string_view filter;
+  stream_row* stream;
+  std::uint64_t position;
+  message_row next;
+};
+
+void stored_queues::take(const bytes& queue, std::string_view name, broker::fetch& request, const chooser& choose) {
+  auto& stored = queues_[queue];
+  const auto work_before = rows_.work_bytes();
+  const auto has_room = [&] {
+    return request.entries.size() < request.count && rows_.work_bytes() - work_before < step_bytes_max;
+  };
+  const auto add = [&](broker::entry entry) {
+    const auto why = entry.delivery.packet_id == 0 ? lapse_of(entry.message) : std::nullopt;
+    if (why) return add_notice(event_, *why, name);
+    if (entry.delivery.packet_id != 0 || !entry.message.message.topic.empty())
+      request.entries.push_back(std::move(entry));
+  };
+  if (stored.spill_stream != 0) {
+    auto& spilled = streams_[row_key::spill_stream(stored.spill_stream)];
+    while (spilled.first < spilled.end && has_room()) {
+      auto first = read(spilled, spilled.first);
+      remove_first(spilled, first);
+      add(std::move(first.entry));
+    }
+    if (spilled.first < spilled.end) return;
+  }
+
+  // The streams are merged by sequence number. A message that several have is delivered once.
+  std::vector<stream_reader> readers;
+  std::multimap<std::uint64_t, std::size_t> by_sequence;
+  const auto look_ahead = [&](std::size_t index) {
+    auto& reader = readers[index];
+    if (reader.position == reader.stream->end) return;
+    reader.next = read(*reader.stream, reader.position);
+    by_sequence.emplace(reader.next.entry.message.sequence, index);
+  };
+  for (const auto& [filter, next] : stored.next)
+    if (auto& stream = streams_[row_key::filter_stream(filter)]; std::max(next, stream.first) < stream.end) {
+      readers.push_back({filter, &stream, std::max(next, stream.first), {}});
+      look_ahead(readers.size() - 1);
+    }
+  // Looking ahead in many streams must not use up the step.
+  for (bool is_first = request.entries.empty(); !by_sequence.empty() && (is_first || has_room()); is_first = false) {
+    const auto sequence = by_sequence.begin()->first;
+    auto entry = entry_of(std::move(readers[by_sequence.begin()->second].next));
+    std::vector<std::string_view> filters;
+    while (!by_sequence.empty() && by_sequence.begin()->first == sequence) {
+      const auto index = by_sequence.extract(by_sequence.begin()).mapped();
+      filters.push_back(readers[index].filter);
+      ++readers[index].position;
+      look_ahead(index);
+    }
+    if (choose(entry, filters)) add(std::move(entry));
+  }
+  request.exhausted = by_sequence.empty();
+  if (request.exhausted) return close(queue);
+  for (const auto& reader : readers) {
+    const auto before = std::exchange(stored.next.find(reader.filter)->second, reader.position);
+    if (before == reader.position) continue;
+    count_reader(*reader.stream, before, false);
+    count_reader(*reader.stream, reader.position, true);
+    trim(row_key::filter_stream(reader.filter));
+  }
+}
+
+std::vector<broker::route> stored_queues::flush() {
+  streams_.flush();
+  queues_.flush();
+  if (std::exchange(shapes_changed_, false)) rows_.set(row_key::shapes, shapes_.encode());
+  return std::exchange(routes_, {});
+}
+
+}  // namespace bv::mqtt

@@ -5,7 +5,7 @@ bench_sources = [ballast_contract] + files(
   'harness/bench_nodes.cpp', 'harness/bench_result.cpp', 'harness/client_pool.cpp', 'harness/closed_loop.cpp',
   'harness/failover_writers.cpp', 'harness/grpc_wire.cpp', 'harness/http_load.cpp', 'harness/log_tail.cpp',
   'harness/bare_replication.cpp', 'harness/references.cpp', 'harness/web_socket.cpp',
-  'growth/ballast_bench.cpp', 'growth/growth.cpp', 'loads/checked_shop.cpp', 'loads/shop.cpp', 'mqtt/mqtt_bench.cpp',
+  'growth/ballast_bench.cpp', 'growth/growth.cpp', 'loads/checked_shop.cpp', 'loads/shop.cpp', 'mqtt/fleet_bench.cpp', 'mqtt/mqtt_bench.cpp', 'mqtt/mqtt_load.cpp',
   'disk/disk_node.cpp', 'disk/expiry_bench.cpp', 'disk/list_bench.cpp', 'disk/shopper_bench.cpp',
   'disk/varied_shop.cpp', 'scale/scale_cluster.cpp', 'scale/scale_comparison.cpp',
 )

@@ -25,7 +25,7 @@ def metric(node: Node, name: str) -> float:
 
 
 def pending(client: Client) -> list[Packet]:
-    """Receives all that was published so far. Messages have one order, so a new message marks the end."""
+    """Receives all that the client's partition has so far. Its messages have one order, so a new message marks the end."""
     marker = f"$marker/{next(markers)}"  # no filter that starts with a wildcard matches it
     assert client.subscribe(marker) == [1] and client.publish(marker).code == 0
     messages = list(itertools.takewhile(lambda message: message.topic != marker, iter(client.receive, None)))
@@ -46,12 +46,12 @@ def numbers(count: int) -> list[str]:
 
 
 def start_cluster(case: unittest.TestCase | type[unittest.TestCase], mqtt_ports: Sequence[int] = (0, 0, 0),
-                  upgraded: bool = True) -> Cluster:
-    """Three nodes, which end with the test or with its class. Unless `upgraded`, the last has the feature level of release 0.2."""
+                  upgraded: bool = True, **options: Any) -> Cluster:
+    """By default three nodes, which end with the test or with its class. Unless `upgraded`, the last has the feature level of release 0.2."""
     add_cleanup = case.addClassCleanup if isinstance(case, type) else case.addCleanup
     folder = temporary_folder()
     add_cleanup(folder.cleanup)
-    cluster = Cluster(folder.name, shards=2)
+    cluster = Cluster(folder.name, **{"shards": 2} | options)
     add_cleanup(cluster.close)
     if not upgraded:
         cluster.nodes["c"].program = earlier_binary()
@@ -61,6 +61,8 @@ def start_cluster(case: unittest.TestCase | type[unittest.TestCase], mqtt_ports:
             node.spawn()
         for node in cluster.nodes.values():
             node.wait_until_ready()
+    if cluster.copies == "replicas":
+        cluster.wait_until_placed()
     if upgraded:
         eventually("the new cluster has raised its feature level", lambda: min(cluster.feature_levels().values()) > 1)
     return cluster

@@ -1,8 +1,9 @@
 """Kills the nodes of a cluster, one at a time, while clients publish and receive with QoS 1 and 2 and move between nodes.
 
-No acknowledged message may be lost, no QoS 2 message may arrive twice, and all subscribers must see one order that keeps
-each publisher's. BV_MQTT_KILLS and BV_SEED choose the number of kills and their victims.
+No acknowledged message may be lost, no QoS 2 message may arrive twice, and all subscribers must see each publisher's
+order. With one partition, they must all see the same order. BV_MQTT_KILLS and BV_SEED choose the number of kills and their victims.
 """
+import itertools
 import json
 import os
 import random
@@ -127,9 +128,12 @@ def broker_leader(cluster: Cluster) -> str:
 
 
 class kill_rounds(unittest.TestCase):
+    names, partitions = "abc", 1
+
     def setUp(self) -> None:
-        ports = free_ports(3)
-        self.cluster = start_cluster(self, ports)
+        ports = free_ports(len(self.names))
+        spread = {"shards": 8, "copies": "replicas", "settings": {"BV_MQTT_PARTITIONS": self.partitions}} if self.partitions > 1 else {}
+        self.cluster = start_cluster(self, ports, names=list(self.names), **spread)
         self.subscribers = [Subscriber(ports, f"subscriber-{version}", version, "load/#") for version in (V311, V5)]
         self.members = [Subscriber(ports, f"member-{version}", version, "$share/g/load/#") for version in (V311, V5)]
         self.publishers = [Publisher(ports, f"qos{qos}-{version}", version, qos) for qos in (1, 2) for version in (V311, V5)]
@@ -172,11 +176,17 @@ class kill_rounds(unittest.TestCase):
             self.assertEqual([message for message, count in counts.items() if count > 1 and message[0].startswith("qos2")], [], name)
             repeated[name] = counts.total() - len(counts)
         first, second = (list(dict.fromkeys(each.received)) for each in self.subscribers)
-        self.assertTrue(first == second, "the subscribers saw different orders")
-        for publisher in self.publishers:
-            self.assertTrue([number for name, number in first if name == publisher.name] == list(range(publisher.sent)), publisher.name)
-        print(json.dumps({"seed": SEED, "kills": KILLS, "of_the_leader": leader_kills, "connections": sum(each.connections for each in self.clients),
+        self.assertTrue(first == second or self.partitions > 1, "the subscribers saw different orders")
+        for publisher, received in itertools.product(self.publishers, (first, second)):
+            self.assertTrue([number for name, number in received if name == publisher.name] == list(range(publisher.sent)), publisher.name)
+        print(json.dumps({"nodes": len(self.names), "seed": SEED, "kills": KILLS, "of_the_leader": leader_kills,
+                          "connections": sum(each.connections for each in self.clients),
                           "acknowledged": {each.name: each.acknowledged for each in self.publishers}, "qos_1_repeated": repeated}))
+
+
+class partitioned_kill_rounds(kill_rounds):
+    """Each node holds only some of the partitions."""
+    names, partitions = "abcde", 8
 
 
 if __name__ == "__main__":

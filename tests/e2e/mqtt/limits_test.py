@@ -5,7 +5,7 @@ import unittest
 
 from broker_case import MQTT, BrokerCase, metric, numbers, pending, receive_texts, texts
 from bv_node import Node, binary, eventually, hosting
-from mqtt_client import Closed, WebSocketClient
+from mqtt_client import WebSocketClient
 from mqtt_packets import V5, V311, Type, Will, ack_packet, connect_packet, frame, prefixed, publish_packet, subscribe_packet, variable
 
 PACKET_BYTES_MAX = 1_040_000
@@ -149,56 +149,53 @@ class configured_limits_test(BrokerCase):
     def logged(self, *parts: str) -> None:
         eventually(f"the log has {parts}", lambda: any(all(part in line for part in parts) for line in self.node.log.splitlines()))
 
-    def test_a_full_queue_ends_a_session_and_trims_a_group(self) -> None:
+    def test_a_full_queue_drops_its_oldest_messages_and_affects_no_other(self) -> None:
         node = self.start_own_node(BV_MQTT_QUEUE_BYTES_MAX=10_000)
         self.offline_session("overflowing", "big")
         self.offline_session("modest", "small")
         self.offline_session("member", "$share/g/big")
         stalled = self.subscriber("big", receive_maximum=1)
         self.publish_all("small", ["kept"])
-        self.publish_all("big", [number.ljust(1000) for number in numbers(20)])
-        self.assertEqual(stalled.wait_closed().code, 0x97)
-        self.logged("a session was ended", '"overflowing"', "queue_bytes_max")
-        self.logged("a shared subscription dropped", "$share/g/big")
-        # Queues are measured periodically. The end of a further session shows that a measurement has included all 20 messages.
-        self.offline_session("marker", "marker")
-        self.publish_all("marker", ["x" * 14_000])
-        eventually("the third session is ended", lambda: metric(node, "sessions_discarded_total") == 3)
-        eventually("the backlog is within its limit", lambda: 0 < metric(node, "queue_bytes") < 13_000)
-        self.assertEqual([self.persistent("overflowing").connack.session_present for _ in range(2)], [False] * 2, "a CONNACK can be lost")
-        self.persistent("overflowing").subscribe("big")
-        self.assertTrue(self.persistent("overflowing").connack.session_present)
+        self.publish_all("big", [number.ljust(1000) for number in numbers(40)])
+        self.assertEqual(stalled.wait_closed().code, 0x97, "a session that is not persistent has no stored queue")
+        self.logged("a queue dropped its oldest messages", "queue_bytes_max")
+        eventually("the queues have left the memory", lambda: metric(node, "queue_bytes") < 1000)
         self.assertEqual(texts(pending(self.persistent("modest"))), ["kept"])
+        overflowing = self.persistent("overflowing")
+        kept = [int(text) for text in texts(pending(overflowing))]
+        self.assertTrue(overflowing.connack.session_present)
+        self.assertEqual((kept, kept[-8:]), (sorted(kept), list(range(32, 40))))
+        self.assertLessEqual(len(kept), 16, "each of the two parts of a stored queue has at most 8")
         member = self.persistent("member")
-        oldest = int(member.receive().text)
-        self.assertIn(oldest, range(10, 15))
-        self.assertEqual([int(text) for text in receive_texts(member, 19 - oldest)], list(range(oldest + 1, 20)))
-        self.assertEqual(metric(node, "sessions_discarded_total"), 3)
+        self.assertLessEqual(len(list(iter(lambda: member.receive().text.strip(), "39"))), 15)
+        self.assertGreaterEqual(metric(node, "queue_drops_total"), 40 - len(kept))
+        self.assertEqual(metric(node, "sessions_discarded_total"), 1)
 
-    def test_the_largest_queue_ends_when_all_queues_are_too_large(self) -> None:
-        self.start_own_node(BV_MQTT_ALL_QUEUES_BYTES_MAX=50_000)
-        for name, size in (("smaller", 20_000), ("larger", 40_000)):
+    def test_when_all_queues_are_too_large_the_largest_is_stored_or_else_ends(self) -> None:
+        node = self.start_own_node(BV_MQTT_ALL_QUEUES_BYTES_MAX=50_000)
+        for name, size in (("smaller", 15_000), ("larger", 40_000)):
             self.offline_session(name, name)
             self.publish_all(name, ["x" * size])
-        self.logged("a session was ended", '"larger"', "all_queues_bytes_max")
-        self.assertEqual([self.persistent(name).connack.session_present for name in ("smaller", "larger")], [True, False])
+        eventually("the larger one is stored", lambda: metric(node, "stored_queue_bytes") > 40_000)
+        self.assertEqual([len(self.persistent(name).receive().payload) for name in ("smaller", "larger")], [15_000, 40_000])
+        stalled = self.subscriber("transient", receive_maximum=1)
+        self.publish_all("transient", ["x" * 30_000] * 3)
+        self.assertEqual(stalled.wait_closed().code, 0x97)
+        self.logged("a session was ended", "all_queues_bytes_max")
 
-    def test_sessions_and_retained_messages_take_at_most_20_mib(self) -> None:
+    def test_retained_messages_take_no_memory_and_a_full_partition_says_so(self) -> None:
         node = self.start_own_node()
-        client, stored, old, stored_bytes = self.client(), self.persistent("stored"), self.client(version=V311), 0
-        for size in (1_000_000, 100_000, 10_000, 1000, 100, 1):
-            while (code := client.publish(f"full/{stored_bytes}", bytes(size), retain=True).code) == 0:
-                stored_bytes += size
-                self.assertLess(stored_bytes, 20 << 20)
-            self.assertEqual(code, 0x97)
-        self.assertGreater(stored_bytes, (20 << 20) - 20_000)
-        self.assertEqual([self.open().connect("new", session_expiry=60).code, *stored.subscribe("n" * 200)], [0x97, 0x97])
+        client = self.client()
+        self.assertEqual({client.publish(f"large/{number}", bytes(1_000_000), retain=True).code for number in range(30)}, {0})
+        eventually("they are counted", lambda: metric(node, "retained_messages") == 30)
+        self.assertLess(metric(node, "state_bytes"), 1000)
+        accepted = 0
+        while (code := self.open().connect(f"{accepted}", session_expiry=60, will=Will("will", bytes(65_000))).code) == 0:
+            accepted += 1
+        self.assertEqual((code, accepted * 65_500 // (1 << 20), metric(node, "partition_full_total")), (0x97, 20, 1))
+        self.logged("a partition has no room", "bv mqtt partitions")
         self.subscriber("sessions/that/end/with/their/connection/have/a/reserve")
-        self.assertRaises(Closed, old.publish, "full/more", bytes(1000), retain=True)
-        response = node.request("POST", "/api/actors/bv_broker/main/broadcast", {"topic": "full/more", "payload": "x" * 1000, "retain": True}, "ann")
-        self.assertEqual(response.json["code"], "broker_full")
-        self.assertEqual([client.publish("not/retained", bytes(1000)).code, client.publish("full/0", retain=True).code], [0, 0])
-        self.persistent("new")
+        self.assertEqual(client.publish("large/more", bytes(1000), retain=True).code, 0)
 
     def test_connection_packet_keep_alive_and_expiry_settings(self) -> None:
         node = self.start_own_node(BV_MQTT_CONNECTIONS_MAX=2, BV_MQTT_PACKET_SIZE_BYTES_MAX=1024, BV_MQTT_KEEP_ALIVE_S_MAX=60,
@@ -220,7 +217,7 @@ class configured_limits_test(BrokerCase):
         device = self.persistent("sensor-0001", will=Will("devices/sensor-0001/status", "offline", retain=True))
         device.subscribe("devices/sensor-0001/commands/#", "announcements/#")
         device.publish("devices/sensor-0001/status", "online", retain=True)
-        eventually("a device takes about 1 KB", lambda: 800 < metric(node, "state_bytes") < 1200)
+        eventually("a device takes about 750 bytes", lambda: 600 < metric(node, "state_bytes") < 900)
         device.publish("announcements/1")
         device.receive()
         device.publish("$SYS/a")
@@ -238,8 +235,8 @@ class configured_limits_test(BrokerCase):
 class config_test(BrokerCase):
     def test_invalid_settings_are_reported_with_their_file(self) -> None:
         config = self.folder() / "bv.toml"
-        for lines, expected in (("enable = true", "enabled"), ("packet_size_bytes_max = 1040001", "1040000"), ('listen = "1883x"', "listen"),
-                                ("queue_age_s_max = 604801", "604800"), (f'certificate = "{config}"', "must be set together"),
+        for lines, expected in (("enable = true", "enabled"), ("packet_size_bytes_max = 8000001", "8000000"), ('listen = "1883x"', "listen"),
+                                ("partitions = 65", "64"), (f'certificate = "{config}"', "must be set together"),
                                 (f'certificate = "{config}"\nkey = "{config}"\ninsecure = true', "contradict"),
                                 (f'enabled = true\ncertificate = "{config}"\nkey = "{config}"', "certificate")):
             with self.subTest(lines):

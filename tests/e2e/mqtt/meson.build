@@ -2,6 +2,7 @@ mqtt_environment = {'BV_BINARY': bv.full_path(), 'BV_EARLIER_BINARY': bv_earlier
   'PYTHONPATH': meson.project_source_root() / 'tests/e2e', 'NODE_MODULES': meson.current_build_dir() / 'node_modules'}
 foreach name, suites : {
   'contract_topics_test': ['bare'],
+  'fleet_test': ['bare'],
   'kill_rounds': ['bare', 'rounds', 'long-rounds'],
   'limits_test': ['bare'],
   'messages_test': ['bare'],

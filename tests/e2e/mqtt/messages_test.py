@@ -4,7 +4,7 @@ import itertools
 import unittest
 
 from broker_case import BrokerCase, metric, numbers, pending, receive_texts, texts
-from mqtt_client import NO_LOCAL, NO_RETAINED, RETAIN_AS_PUBLISHED, RETAINED_IF_NEW
+from mqtt_client import NO_LOCAL, NO_RETAINED, RETAIN_AS_PUBLISHED, RETAINED_IF_NEW, Closed
 from mqtt_packets import V5, V311, Type, connect_packet, frame, publish_packet
 
 
@@ -42,7 +42,12 @@ class messages_test(BrokerCase):
     def test_an_invalid_filter_fails_alone(self) -> None:
         invalid = ("a/#/b", "a#", "a/b+", "", "$share/g", "$share//a", "$share/g+/a", "$share/g/")
         self.assertEqual(self.client().subscribe("valid/+", *invalid), [1] + [0x8F] * len(invalid))
-        self.assertEqual(self.client(version=V311).subscribe("a/#/b", "valid/+"), [0x80, 1])
+        self.assertEqual(self.client(version=V311).subscribe("$share/g", "a" * 1025, "valid/+"), [0x80, 0x80, 1])
+
+    def test_a_filter_that_the_standard_forbids_closes_a_connection_of_version_3_1_1(self) -> None:
+        for invalid in ("a/#/b", ""):
+            self.assertRaises(Closed, self.client(version=V311).subscribe, "valid/+", invalid)
+            self.assertRaises(Closed, self.client(version=V311).unsubscribe, invalid)
 
     def test_overlapping_filters_give_one_message_with_the_highest_qos_and_all_identifiers(self) -> None:
         for client in (self.client(), self.persistent("overlap")):

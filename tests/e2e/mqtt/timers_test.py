@@ -65,13 +65,13 @@ class timers_test(BrokerCase):
             self.assertIn(message.properties["message_expiry"], range(500, 599))
         self.assertGreaterEqual(metric(self.node, "messages_expired_total"), 1)
 
-    def test_a_queue_that_is_too_old_ends_its_session(self) -> None:
+    def test_a_message_that_is_too_old_leaves_its_queue_and_the_session_stays(self) -> None:
         node = self.start_own_node(BV_MQTT_QUEUE_AGE_S_MAX=1)
-        for name in ("stale", "empty"):
-            self.offline_session(name, name)
+        self.offline_session("stale", "stale")
         self.publish_all("stale", ["old"])
         eventually("it is logged", lambda: "queue_age_s_max" in node.log)
-        self.assertEqual([self.persistent(name).connack.session_present for name in ("stale", "empty")], [False, True])
+        client = self.persistent("stale")
+        self.assertEqual((client.connack.session_present, pending(client), metric(node, "queue_drops_total")), (True, [], 1))
 
     def test_a_changed_policy_applies_to_open_connections_and_stored_sessions(self) -> None:
         policies = self.folder() / "mqtt.cedar"

@@ -52,9 +52,8 @@ broker::session* session_store::transition::find_earlier(const broker::open& act
 operation_result session_store::transition::open(const broker::open& action) {
   auto* session = find_earlier(action);
   if (store_.rows_ && store_.partition_ > 0) store_.partitions_ = std::max(store_.partitions_, action.partitions);
-  const bool is_outdated = action.companion_of == 0 &&
-                           std::max<std::uint16_t>(action.partitions, 1) < store_.partitions() &&
-                           !mutated("mqtt-old-layout-creates");
+  const bool is_outdated =
+      action.companion_of == 0 && std::max<std::uint16_t>(action.partitions, 1) < store_.partitions();
   if (is_outdated) return {reason::server_moved};
   if (!session && action.resumes_only) return {reason::use_another_server};
   if (session && session->companion_epoch > action.companion_epoch) return {reason::session_taken_over};

@@ -238,8 +238,7 @@ void connection::on_result(const ticket& waiter, const operation_result& result)
     start(*last_subscribed_, waiter);
   last_subscribed_ = nullptr;
   stored_through_ = std::max(stored_through_, result.number);
-  if (waiting.is_retained && !is_failure(result.code) && partition() != main_partition &&
-      !mutated("mqtt-retained-acknowledged-early"))
+  if (waiting.is_retained && !is_failure(result.code) && partition() != main_partition)
     broker_->retained().when_received(result.number, await(waiter));
   if (waiting.pauses_input) in_service_ = is_failure(result.code);
   // Before version 5, a client can learn that a message was not stored only by losing its connection.

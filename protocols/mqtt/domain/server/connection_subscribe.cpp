@@ -1,7 +1,6 @@
 // SUBSCRIBE and UNSUBSCRIBE (MQTT 5, sections 3.8 to 3.11).
 #include <algorithm>
 
-#include "base/mutation.hpp"
 #include "protocols/mqtt/domain/server/server.hpp"
 
 namespace bv::mqtt {
@@ -89,8 +88,7 @@ void connection::on_subscribed(const broker::subscription& subscription) { last_
 /// QoS 0 messages are routed by each node's copy of the subscriptions, so the SUBACK waits until the others have it.
 void connection::start(const broker::subscription& subscription, const ticket& waiter) {
   if (subscription.retained_through != 0) start_scan(subscription, waiter);
-  if (waiter.connection != 0 && !subscription.served && broker_->has_peers() && !mutated("mqtt-suback-before-peers"))
-    broker_->confirm(await(waiter));
+  if (waiter.connection != 0 && !subscription.served && broker_->has_peers()) broker_->confirm(await(waiter));
   start_service(subscription, waiter);
 }
 

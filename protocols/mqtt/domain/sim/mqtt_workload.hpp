@@ -8,7 +8,7 @@
 
 namespace bv::mqtt {
 
-/// The tables `[[mqtt_publisher]]` and `[[mqtt_subscriber]]`.
+/// The tables `[[mqtt_publisher]]`, `[[mqtt_subscriber]]` and `[[mqtt_broker]]`.
 std::vector<sim::prop_kind> client_kinds();
 std::vector<sim::invariant> delivery_invariants();
 /// Null if the plan has no MQTT clients.

@@ -14,6 +14,11 @@ std::shared_ptr<const sim::playbook> playbook() {
   all.mutants = broker_mutants;
   all.scenarios = scenarios();
   all.workloads.push_back({1, R"(
+[[mqtt_broker]]
+name = "broker"
+partitions = [1, 3]
+park_ms = [100, 10000]
+
 [[mqtt_publisher]]
 client_id = "sensor"
 count = [1, 2]

@@ -131,6 +131,11 @@ void simulated_client::on_connack(bytes_view packet) {
   if (std::exchange(had_session_, true) && !session_present) with_.on_session_lost();
   connected_ = true;
   if (script_.has_will) with_.on_acknowledged(will_payload());
+  if (script_.announces) {
+    bytes data;
+    append_publish(data, {{"sim/wills", "birth " + script_.name + " " + std::to_string(attempts_)}}, version::v5);
+    send(std::move(data));
+  }
   if (!subscribed_ && !script_.filter.empty()) send(encode_subscribe(1, script_.filter, script_.qos));
   for (auto& [packet_id, message] : outgoing_) send_outgoing(packet_id, message);
 }
@@ -142,10 +147,11 @@ void simulated_client::publish(std::string payload) {
 
 void simulated_client::send_outgoing(std::uint16_t packet_id, outgoing& message) {
   if (message.released) return send_ack(packet_type::pubrel, packet_id);
-  const auto topic = "sim/" + script_.name;
+  const auto topic = "sim/" + script_.name + (script_.retains ? "/" + std::to_string(packet_id) : "");
   bytes data;
-  append_publish(data, {{topic, message.payload, {}, script_.qos}, packet_id, std::exchange(message.sent, true)},
-                 version::v5);
+  append_publish(
+      data, {{topic, message.payload, {}, script_.qos, script_.retains}, packet_id, std::exchange(message.sent, true)},
+      version::v5);
   send(std::move(data));
 }
 

@@ -18,6 +18,8 @@ class simulated_client {
     std::uint8_t qos = 1;
     bool has_will = false;
     std::uint64_t drop_per_mille = 0;  ///< of received packets, after which it loses its connection
+    bool retains = false;              ///< each message, on a topic of its own
+    bool announces = false;            ///< each connection, with QoS 0
   };
   struct callbacks {
     /// The current server of a node; null if the node does not serve.

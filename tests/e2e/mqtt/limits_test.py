@@ -192,7 +192,7 @@ class configured_limits_test(BrokerCase):
         accepted = 0
         while (code := self.open().connect(f"{accepted}", session_expiry=60, will=Will("will", bytes(65_000))).code) == 0:
             accepted += 1
-        self.assertEqual((code, accepted * 65_500 // (1 << 20), metric(node, "partition_full_total")), (0x97, 20, 1))
+        self.assertEqual((code, round(accepted * 65_500 / (1 << 20)), metric(node, "partition_full_total")), (0x97, 20, 1))
         self.logged("a partition has no room", "bv mqtt partitions")
         self.subscriber("sessions/that/end/with/their/connection/have/a/reserve")
         self.assertEqual(client.publish("large/more", bytes(1000), retain=True).code, 0)

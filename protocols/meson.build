@@ -123,7 +123,7 @@ client_needs = [schema_dep, capnp_rpc_dep, kj_tls_dep, openssl_dep, threads_dep]
 client_dep = declare_dependency(sources: rpc_schema[0], dependencies: client_needs,
   link_with: static_library('client', client_sources, cpp_args: kj_args, dependencies: client_needs))
 
-http_needs = [client_dep, runtime_dep, boost_dep, nghttp2_dep, zlib_dep]
+http_needs = [client_dep, runtime_dep, boost_dep, nghttp2_dep, zlib_dep, dependency('snappy')]
 http_dep = declare_dependency(dependencies: http_needs, link_with: [
   static_library('http', http_sources, cpp_args: http_args, cpp_pch: 'http/pch/http_pch.h', dependencies: http_needs),
   static_library('embedded_files', embedded_files, cpp_args: cold, dependencies: http_needs)])

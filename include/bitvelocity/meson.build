@@ -9,7 +9,7 @@ public_headers += configure_file(input: 'version.hpp.in', output: 'version.hpp',
   configuration: {'version': meson.project_version(), 'number': parts[0].to_int() * 10000 + parts[1].to_int() * 100 + parts[2].to_int()})
 install_headers(public_headers, subdir: 'bitvelocity')
 foreach folder, names : {
-  'adapter': ['credentials', 'crypto', 'documents', 'http', 'http_client', 'log', 'mqtt', 'protocol'],
+  'adapter': ['credentials', 'crypto', 'documents', 'http', 'http_client', 'log', 'mqtt', 'protobuf', 'protocol'],
   'simulation': ['checker', 'playbook', 'scenario', 'workload'],
   'toolkit': ['accounts', 'basics', 'block_sources', 'blocks', 'calendar', 'config', 'contract', 'csv', 'encoding', 'hosting',
     'language', 'letters', 'listing', 'money', 'projection', 'retention', 'rules', 'service', 'strings'],

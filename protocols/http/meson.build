@@ -12,7 +12,7 @@ http_sources += files(
   'core/http1/chunk_reader.cpp', 'core/http1/connection.cpp', 'core/http1/head.cpp', 'core/http1/outbox.cpp',
   'core/http1/request_reader.cpp',
   'core/http2/call.cpp', 'core/http2/connection.cpp',
-  'packing/gzip.cpp', 'packing/packed_body.cpp',
+  'packing/gzip.cpp', 'packing/packed_body.cpp', 'packing/snappy.cpp',
   'pages/assets.cpp',
   'typed/manual.cpp', 'typed/offered_command.cpp', 'typed/operation_counts.cpp', 'typed/reading.cpp',
 )

@@ -65,6 +65,7 @@ void decorate(response& answer, const reply_context& about) {
   }
   const bool whole = !answer.streamed && !answer.shared_body && answer.trailers.empty();
   if (!about.accepts_gzip || !whole || answer.body.size() < gzip_size_bytes_min) return;
+  if (answer.fields().find("Content-Encoding:") != std::string::npos) return;
   answer.body = gzip(answer.body);
   answer.add("Content-Encoding", "gzip");
   if (!answer.etag.empty()) answer.etag = gzip_tag(answer.etag);

@@ -5,6 +5,7 @@
 
 #include "base/assert.hpp"
 #include "protocols/http/packing/gzip.hpp"
+#include "protocols/http/packing/snappy.hpp"
 
 namespace bv::http {
 namespace {
@@ -20,10 +21,11 @@ std::string_view content_coding(const request& asked) {
 
 result<void> unpacked_request::unpack(const request& packed, std::size_t size_bytes_max) {
   const auto coding = packed.headers.joined(field_name);
-  if (!same_token(coding, "gzip") && !same_token(coding, "x-gzip"))
-    return failure(error_kind::invalid, "unsupported_content_encoding", "the body may be compressed with gzip only",
-                   std::string(field_name));
-  auto body = gunzip(packed.body, size_bytes_max);
+  const bool is_snappy = same_token(coding, "snappy");
+  if (!is_snappy && !same_token(coding, "gzip") && !same_token(coding, "x-gzip"))
+    return failure(error_kind::invalid, "unsupported_content_encoding",
+                   "the body may be compressed with gzip or snappy only", std::string(field_name));
+  auto body = is_snappy ? snappy_uncompress(packed.body, size_bytes_max) : gunzip(packed.body, size_bytes_max);
   if (!body) {
     body.error().context = field_name;
     return failure(body.error());

@@ -15,7 +15,8 @@ std::string_view content_coding(const request& asked);
 /// A request whose body came packed, as endpoints see it: unpacked, and without the field that said so.
 class unpacked_request {
  public:
-  /// Takes gzip. `packed` must live longer. Errors: `unsupported_content_encoding`, `malformed_gzip`, `body_too_large`.
+  /// Takes gzip and snappy. `packed` must live longer. Errors: `unsupported_content_encoding`, `malformed_gzip`,
+  /// `malformed_snappy`, `body_too_large`.
   result<void> unpack(const request& packed, std::size_t size_bytes_max);
   [[nodiscard]] const request& plain() const { return plain_; }
 

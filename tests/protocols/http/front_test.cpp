@@ -1,3 +1,4 @@
+// covers: protocols/http/packing/snappy.cpp
 // covers: protocols/http/route_table.cpp
 // covers: protocols/http/origin.cpp
 // covers: protocols/http/packing/packed_body.cpp
@@ -5,6 +6,7 @@
 #include "protocols/http/front.hpp"
 
 #include "protocols/http/packing/gzip.hpp"
+#include "protocols/http/packing/snappy.hpp"
 #include "tests/protocols/rest/coupon_fixture.hpp"
 
 namespace http_tests {
@@ -106,6 +108,10 @@ TEST_CASE("front: a packed body is unpacked, within the limit of a plain one") {
   CHECK(holds(s.ask("GET", "/api/coupons/c1"), R"("percent":10)"));
   CHECK(holds(s.ask("POST", "/api/coupons", packed, body), "malformed_gzip"));
   CHECK(s.ask("POST", "/api/coupons", packed, gzip(std::string(10'001, ' '))).status == 413);
+  const std::string snappy = "Content-Encoding: snappy\r\n";
+  CHECK(s.ask("POST", "/api/coupons", snappy, snappy_compress(body)).status == 201);
+  CHECK(holds(s.ask("POST", "/api/coupons", snappy, body), "malformed_snappy"));
+  CHECK(s.ask("POST", "/api/coupons", snappy, snappy_compress(std::string(10'001, ' '))).status == 413);
   const auto other = s.ask("POST", "/api/coupons", "Content-Encoding: br\r\n", body);
   CHECK(other.status == 415);
   CHECK(other.field("Accept-Encoding") == "gzip");

@@ -40,5 +40,7 @@ endif
 if 'devices' in included_apps
   subdir('nab')
   bench_sources += files('telemetry/sensor_fleet.cpp', 'telemetry/telemetry_bench.cpp', 'telemetry/telemetry_storage_bench.cpp',
-                         'scale/readings_bench.cpp')
+                         'telemetry/compaction.cpp', 'scale/readings_bench.cpp')
+  compact = executable('compact', 'telemetry/compact_main.cpp', 'telemetry/compaction.cpp', cpp_args: cold,
+    dependencies: [storage_dep, rocksdb_dep], build_by_default: false)
 endif

@@ -1,44 +1,17 @@
 // A busy node seals a series every few hundred points. Here retention seals within seconds, and each hour of readings is
 // written after the previous one was sealed, which gives blocks of 360 points. The figure is the size of the log and the
 // derived store together, after the batches were dropped and both were compacted.
-#include <rocksdb/db.h>
-
 #include <boost/json/parse.hpp>
-#include <filesystem>
 
 #include "actors/devices/telemetry/contracts/batch.hpp"
-#include "storage/rocks/options.hpp"
 #include "tools/bench/harness/bench_nodes.hpp"
 #include "tools/bench/harness/closed_loop.hpp"
+#include "tools/bench/telemetry/compaction.hpp"
 #include "tools/bench/telemetry/sensor_fleet.hpp"
 #include "tools/bench/telemetry/telemetry_bench.hpp"
 
 namespace bv::bench {
 namespace {
-
-/// Compacts a closed database, and returns the size of its tables and blobs.
-result<double> compacted_bytes(const std::string& folder, const rocksdb::DBOptions& options,
-                               const std::vector<rocksdb::ColumnFamilyDescriptor>& families) {
-  std::vector<rocksdb::ColumnFamilyHandle*> handles;
-  rocksdb::DB* opened = nullptr;
-  auto status = rocksdb::DB::Open(options, folder, families, &handles, &opened);
-  std::unique_ptr<rocksdb::DB> db(opened);
-  rocksdb::CompactRangeOptions everything;
-  everything.bottommost_level_compaction = rocksdb::BottommostLevelCompaction::kForce;
-  everything.blob_garbage_collection_policy = rocksdb::BlobGarbageCollectionPolicy::kForce;
-  everything.blob_garbage_collection_age_cutoff = 1;
-  for (auto* family : handles) {
-    if (status.ok()) status = db->CompactRange(everything, family, nullptr, nullptr);
-    db->DestroyColumnFamilyHandle(family);
-  }
-  if (!status.ok()) return check_failed("cannot compact " + folder + ": " + status.ToString());
-  db.reset();
-  double size_bytes = 0;
-  for (const auto& file : std::filesystem::directory_iterator(folder))
-    if (file.path().extension() == ".sst" || file.path().extension() == ".blob")
-      size_bytes += static_cast<double>(file.file_size());
-  return size_bytes;
-}
 
 /// Whether every partition is sealed, and with `dropped` also whether its newest batch has left the log.
 result<bool> all_sealed(const http_client::address& node, bool dropped) {
@@ -64,10 +37,7 @@ result<void> wait_until_sealed(const http_client::address& node, bool dropped) {
   return check_failed("retention did not seal and drop the batches");
 }
 
-struct stored_size {
-  double log_bytes, derived_bytes;  ///< per point
-};
-
+/// Per point.
 result<stored_size> measure_storage(const bench_options& options, std::size_t device_count, std::int64_t interval_ms) {
   using telemetry::hour_ms;
   constexpr std::chrono::minutes patience{2};
@@ -88,14 +58,9 @@ result<stored_size> measure_storage(const bench_options& options, std::size_t de
   const auto points_each = static_cast<std::uint64_t>(hours * hour_ms / interval_ms);
   BV_TRY(check_point_count(nodes[0].address(), "sensor-0", points_each));
   BV_TRY(nodes.stop(patience));
-  BV_ASSIGN(const auto log, compacted_bytes(nodes[0].data_dir() + "/log", storage::log_database_options(nullptr),
-                                            {{rocksdb::kDefaultColumnFamilyName, storage::batch_family_options()},
-                                             {"meta", storage::meta_family_options()}}));
-  const auto derived_options = storage::derived_database_options(nullptr);
-  BV_ASSIGN(const auto derived, compacted_bytes(nodes[0].data_dir() + "/derived", derived_options,
-                                                {{rocksdb::kDefaultColumnFamilyName, derived_options}}));
+  BV_ASSIGN(const auto size, compact_data_dir(nodes[0].data_dir()));
   const auto points = static_cast<double>(points_each * device_count * sensor_fleet::series_per_device);
-  return stored_size{log / points, derived / points};
+  return stored_size{size.log_bytes / points, size.derived_bytes / points};
 }
 
 }  // namespace

@@ -24,6 +24,7 @@ PATTERNS = [re.compile(pattern) for pattern in (
     rf'shared_limit(?: \w+)?\{{"\w+",{ARGUMENT},',
     rf"\brefuse\(call, [^,]+, \d+,{ARGUMENT}",
     rf"\breject\((?:device, series,)?{ARGUMENT},",  # of telemetry points
+    r'"(point_conflict)",',  # counted among a device's rejections
     r'\bwrong\("(plan_\w+)",',
     rf"(?<!return )(?<!: )\bgive_up\({ARGUMENT},",
     r'"(region_(?:handover_aborted|history_differs|two_primaries))"',  # reported in the status

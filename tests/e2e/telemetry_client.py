@@ -5,6 +5,8 @@ from bv_node import Answer, Node
 
 BASE = "/api/bv/telemetry"
 SHORT_BATCHES = {"BV_TELEMETRY_KEEP_BATCHES": "1s", "BV_RETENTION_WAY_BACK": "1s"}
+AS_IT_COMES = {"BV_INGESTION_DUPLICATES": "last", "BV_INGESTION_TEXT": "keep", "BV_INGESTION_BUCKETS": "separate",
+               "BV_INGESTION_DEVICE_TAGS": "host,device", "BV_INGESTION_DEFAULT_DEVICE": "default"}
 EVERYTHING = "series=level&from=2020-01-01T00:00:00Z&until=2200-01-01T00:00:00Z"
 
 

@@ -14,9 +14,12 @@ namespace {
 
 struct checking_sink final : telemetry::point_sink {
   std::size_t calls = 0;
+  bool text = false;
 
-  void point(std::string_view device, std::string_view series, timestamp, double value) override {
-    BV_ASSERT(!device.empty() && !series.empty() && std::isfinite(value), "a point is complete");
+  bool keeps_text() const override { return text; }
+  void point(std::string_view device, std::string_view series, const telemetry::reading& point) override {
+    BV_ASSERT(!device.empty() && !series.empty() && std::isfinite(point.value), "a point is complete");
+    BV_ASSERT(schema::is_utf8(point.exact), "an exact value is text");
     check_names(device, series);
   }
   void reject(std::string_view device, std::string_view series, std::string_view code,
@@ -39,7 +42,8 @@ void telemetry_payload(std::string_view input) {
   constexpr timestamp arrival{1'772'352'000'000'000'000};
   for (const std::string_view device : {"", "a"}) {
     checking_sink sink;
-    const auto parsed = telemetry::parse_payload({}, input, {device, arrival}, sink);
+    sink.text = device.empty();
+    const auto parsed = telemetry::parse_payload({}, input, {device, arrival, {}, {}, {}, sink.text ? "b" : ""}, sink);
     BV_ASSERT(parsed.has_value() || sink.calls == 0, "a rejected payload has written nothing");
   }
   static const auto profiles =

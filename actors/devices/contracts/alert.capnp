@@ -26,7 +26,7 @@ struct Cause {
   detail @4 :Text $Bv.doc("The conditions that held, with their values.");
 }
 
-struct State $Bv.doc("The alert.") $Bv.route(method = "GET", path = "/api/bv/alerts/{id}") $Bv.scope("alerts:read") {
+struct State $Bv.exportable $Bv.doc("The alert.") $Bv.route(method = "GET", path = "/api/bv/alerts/{id}") $Bv.scope("alerts:read") {
   cause @0 :Cause;
   status @1 :Status;
   raisedAt @2 :Int64 $Bv.instant;

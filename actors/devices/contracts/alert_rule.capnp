@@ -29,7 +29,7 @@ enum Severity {
 
 struct Condition {
   kind @0 :ConditionKind;
-  series @1 :Text $Bv.maxLength(128) $Bv.pattern("[^\\x00-\\x1f]*") $Bv.example("\"temperature\"") $Bv.doc("With `silent`, empty means all series.");
+  series @1 :Text $Bv.maxLength(1024) $Bv.pattern("[^\\x00-\\x1f]*") $Bv.example("\"temperature\"") $Bv.doc("With `silent`, empty means all series.");
   value @2 :Float64 = -1e308 $Bv.example("-15")
       $Bv.doc("The value to compare with, which a comparison requires. With `anomaly`, the least score from 0 to 1; 0 or none selects 0.5. -1e308 stands for none.");
   silentSeconds @3 :UInt32 $Bv.max(31622400) $Bv.doc("With `silent`: the time without a point.");

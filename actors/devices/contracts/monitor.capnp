@@ -22,12 +22,15 @@ struct Plan $Bv.doc("The rules and shelves that apply to a device.") {
 
 struct SeriesStatus {
   name @0 :Text $Bv.doc("Empty for the device as a whole.");
-  time @1 :Int64 $Bv.instant $Bv.doc("Of the newest point. Points up to this time are ignored.");
+  time @1 :Int64 $Bv.instant $Bv.doc("Of the newest point. Points up to this time are ignored, except its correction.");
   value @2 :Float64;
   score @3 :Float64 $Bv.doc("The newest point's anomaly score, if a rule needs it.");
   arrivedAt @4 :Int64 $Bv.instant $Bv.doc("When the last point was stored.");
   heardAt @5 :Int64 $Bv.instant $Bv.doc("When the monitor received that point, or began to watch the series. Silence counts from here.");
   removedAt @6 :Int64 $Bv.instant $Bv.doc("When the series was last removed from the store.");
+  # Versions of the device's partition in the series store. They tell a change that is delivered again from a new one.
+  storeVersion @7 :UInt64 $Bv.internal;    # of the last point
+  deletedVersion @8 :UInt64 $Bv.internal;  # of the last deletion that included the newest point
 }
 
 struct Pending $Bv.doc("A change that takes effect if it lasts.") {
@@ -64,12 +67,16 @@ struct State $Bv.doc("The progress of a device's alert rules and shelves.")
   detectors @5 :List(Detector) $Bv.key("series") $Bv.internal;
 }
 
-struct Point { time @0 :Int64 $Bv.instant; value @1 :Float64; }
+struct Point { time @0 :Int64 $Bv.instant; value @1 :Float64; replaces @2 :Bool; }
+struct DeletedRange { from @0 :Int64 $Bv.instant; until @1 :Int64 $Bv.instant; storeVersion @2 :UInt64; }
 struct SeriesPoints {
   name @0 :Text;
   arrivedAt @1 :Int64 $Bv.instant;
   points @2 :List(Point);
   removedAt @3 :Int64 $Bv.instant $Bv.doc("Set if the series was removed before these points.");
+  storeVersion @4 :UInt64 $Bv.doc("Of the last point.");
+  isOffline @5 :Bool $Bv.doc("All these points report that the device is gone, so they do not end a silence.");
+  deleted @6 :List(DeletedRange) $Bv.doc("None of the points was deleted with these.");
 }
 
 struct Observe {

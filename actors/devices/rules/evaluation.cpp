@@ -34,7 +34,30 @@ struct reading {
   timestamp time;
   std::string_view series;
   double value;
+  bool corrects;
 };
+
+/// Appends the points of a series in the order of their times. Of those with one time, it takes the one that is stored.
+void add_readings(const series_points& news, bool may_correct, std::vector<reading>& all) {
+  auto points = news.points;
+  std::ranges::stable_sort(points, {}, &point::time);
+  for (const auto first = all.size(); const auto& [time, value, replaces] : points) {
+    const reading next{time, news.name, value, replaces && may_correct};
+    if (all.size() == first || all.back().time != time)
+      all.push_back(next);
+    else if (replaces)
+      all.back() = next;
+  }
+}
+
+/// The series has no value until its next point, because the monitor does not know the one before.
+void delete_newest_point(series_status& series, const deleted_range& range) {
+  const bool is_new = range.store_version > std::max(series.store_version, series.deleted_version);
+  if (!is_new || series.time < range.from || series.time >= range.until) return;
+  series.time = {};
+  series.value = series.score = 0;
+  series.deleted_version = range.store_version;
+}
 
 /// Whether a point with this time proves that the change has lasted.
 bool has_lasted(const std::optional<pending>& change, timestamp point_time) {
@@ -72,11 +95,14 @@ class evaluation {
       if (!series) continue;
       if (news.removed_at > series->removed_at)
         *series = {news.name, {}, 0, 0, series->arrived_at, series->heard_at, news.removed_at};
-      if (news.arrived_at < series->removed_at) continue;  // delivered again
-      for (const auto& [time, value] : news.points) all.push_back({time, news.name, value});
+      const bool is_repeated = news.arrived_at < series->removed_at || news.store_version < series->deleted_version;
+      for (const auto& range : news.deleted) delete_newest_point(*series, range);
+      if (is_repeated) continue;
+      add_readings(news, news.store_version >= series->store_version && !mutated("monitor-ignores-correction"), all);
+      series->store_version = std::max(series->store_version, news.store_version);
       if (news.arrived_at <= series->arrived_at) continue;
       series->arrived_at = news.arrived_at;
-      series->heard_at = when_.now;
+      if (!news.is_offline) series->heard_at = when_.now;
     }
     std::ranges::stable_sort(all, {}, &reading::time);
     return all;
@@ -101,7 +127,9 @@ class evaluation {
     const auto time = readings.front().time;
     const auto is_new = [&](const reading& point) {
       const auto* const series = series_.find(point.series);
-      return series && (series->time < time || mutated("monitor-takes-late-points"));
+      if (!series) return false;
+      const bool is_corrected = point.corrects && series->time == time && series->value != point.value;
+      return series->time < time || is_corrected || mutated("monitor-takes-late-points");
     };
     const auto concerns = [&](const condition& test) {
       return std::ranges::any_of(readings,

@@ -46,7 +46,7 @@ result<targets> targets_of(const runtime::logged_event& event) {
 std::vector<runtime::event_interest> round_interests() {
   using runtime::interest_in;
   namespace partition = telemetry::partition;
-  return {interest_in<partition::contract, partition::appended, partition::series_removed>(),
+  return {interest_in<partition::contract, partition::appended, partition::series_removed, partition::range_deleted>(),
           interest_in<alert_rule::contract>(), interest_in<shelf::contract>(),
           interest_in<device::contract, device::registered, device::moved, device::disabled, device::enabled,
                       device::removed>()};
@@ -56,12 +56,27 @@ void monitor_input::watch(const monitor::plan& plan) {
   for (const auto& [series, scored] : monitor::watched_series(plan)) series_.try_emplace(series);
 }
 
-void monitor_input::add(std::string_view series, monitor::point point, timestamp arrived_at) {
-  if (auto& [name, all] = *series_.begin(); name.empty()) all.arrived_at = std::max(all.arrived_at, arrived_at);
+void monitor_input::add(std::string_view series, monitor::point point, timestamp arrived_at, point_origin origin) {
+  const auto note_arrival = [&](series_news& news) {
+    news.arrived_at = std::max(news.arrived_at, arrived_at);
+    news.store_version = std::max(news.store_version, origin.store_version);
+    news.is_alive = news.is_alive || !origin.is_offline;
+  };
+  if (auto& [name, all] = *series_.begin(); name.empty()) note_arrival(all);
   const auto found = series_.find(series);
   if (found == series_.end()) return;
-  found->second.arrived_at = std::max(found->second.arrived_at, arrived_at);
-  points_.push_back({&found->first, {evaluation_time(point.time, arrived_at), point.value}});
+  note_arrival(found->second);
+  point.time = evaluation_time(point.time, arrived_at);
+  if (origin.has_number) points_.push_back({&found->first, point});
+}
+
+void monitor_input::delete_range(std::string_view series, const monitor::deleted_range& range) {
+  const auto found = series_.find(series);
+  if (found == series_.end()) return;
+  found->second.deleted.push_back(range);
+  std::erase_if(points_, [&](const series_point& entry) {
+    return entry.series == &found->first && entry.point.time >= range.from && entry.point.time < range.until;
+  });
 }
 
 void monitor_input::remove(std::string_view series, timestamp at) {
@@ -78,7 +93,9 @@ bool monitor_input::has_news() const {
 monitor::observe monitor_input::take_command(monitor::plan plan) {
   monitor::observe command{std::move(plan), {}};
   for (const auto& [name, news] : series_)
-    if (news.any()) command.series.put({name, news.arrived_at, {}, news.removed_at});
+    if (news.any())
+      command.series.put(
+          {name, news.arrived_at, {}, news.removed_at, news.store_version, !news.is_alive, news.deleted});
   if (taken_ == 0 && points_.size() > points_per_command_max)
     std::ranges::stable_sort(points_, {}, [](const series_point& entry) { return entry.point.time; });
   for (const auto end = std::min(points_.size(), taken_ + points_per_command_max); taken_ < end; ++taken_)
@@ -111,15 +128,20 @@ result<void> round::add_telemetry(const runtime::logged_event& event, tenant_inp
     return input.watches();
   };
   namespace partition = telemetry::partition;
-  if (event.ordinal == schema::ordinal_of<partition::event, partition::series_removed>()) {
-    partition::event removal;
-    BV_TRY(partition::contract::decode(event.payload, removal));
-    for (const auto& series : std::get<partition::series_removed>(removal).series)
-      if (wanted(series.device)) inputs.devices.at(series.device).remove(series.name, event.at);
+  if (event.ordinal != schema::ordinal_of<partition::event, partition::appended>()) {
+    partition::event loss;
+    BV_TRY(partition::contract::decode(event.payload, loss));
+    if (const auto* const removal = std::get_if<partition::series_removed>(&loss))
+      for (const auto& series : removal->series)
+        if (wanted(series.device)) inputs.devices.at(series.device).remove(series.name, event.at);
+    if (const auto* const range = std::get_if<partition::range_deleted>(&loss); range && wanted(range->device))
+      inputs.devices.at(range->device).delete_range(range->series, {range->from, range->until, event.version});
     return lookups;
   }
-  BV_TRY(telemetry::for_each_point(event, wanted, [&](auto device, auto series, timestamp time, double value) {
-    inputs.devices.find(device)->second.add(series, {time, value}, event.at);
+  BV_TRY(telemetry::for_each_point(event, wanted, [&](std::string_view device, const telemetry::batch_point& point) {
+    inputs.devices.find(device)->second.add(
+        point.series, {{point.at_ns()}, point.value, point.details.replaces}, event.at,
+        {event.version, telemetry::has_number(point.details.exact), point.details.is_offline});
   }));
   return lookups;
 }

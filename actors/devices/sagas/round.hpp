@@ -16,16 +16,25 @@ inline constexpr std::size_t points_per_command_max = 16'384;
 /// The events that a round takes.
 std::vector<runtime::event_interest> round_interests();
 
+/// What a monitor needs to know of a stored point besides its time and value.
+struct point_origin {
+  std::uint64_t store_version = 0;
+  bool has_number = true;  ///< otherwise it only ends a silence
+  bool is_offline = false;
+};
+
 /// What one monitor has yet to receive in a round.
 class monitor_input {
  public:
   /// Selects the series to keep. Without any, the monitor gets only its plan.
   void watch(const monitor::plan& plan);
   [[nodiscard]] bool watches() const { return !series_.empty(); }
-  void add(std::string_view series, monitor::point point, timestamp arrived_at);
+  void add(std::string_view series, monitor::point point, timestamp arrived_at, point_origin origin = {});
+  /// Drops the points in a range that was deleted from the store, and tells the monitor.
+  void delete_range(std::string_view series, const monitor::deleted_range& range);
   /// Drops the points of a series that was removed from the store, and tells the monitor.
   void remove(std::string_view series, timestamp at);
-  /// Whether a watched series has received a point or was removed.
+  /// Whether a watched series has received a point or has lost some.
   [[nodiscard]] bool has_news() const;
 
   /// Removes the oldest points, at most points_per_command_max, and returns them as a command. After the first call,
@@ -40,7 +49,13 @@ class monitor_input {
   };
   struct series_news {
     timestamp arrived_at, removed_at;
-    [[nodiscard]] bool any() const { return arrived_at != timestamp{} || removed_at != timestamp{}; }
+    std::uint64_t store_version = 0;
+    bool is_alive = false;
+    std::vector<monitor::deleted_range> deleted;
+
+    [[nodiscard]] bool any() const {
+      return arrived_at != timestamp{} || removed_at != timestamp{} || !deleted.empty();
+    }
   };
   std::map<std::string, series_news, std::less<>> series_;
   std::vector<series_point> points_;

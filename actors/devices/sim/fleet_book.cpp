@@ -17,7 +17,8 @@ void take_points(fleet_book& book, const sim::observed_record& record) {
     for (telemetry::batch_reader in(appended->batch); in.next_section();)
       for (telemetry::batch_point point; in.next(point);) {
         auto& known = book.newest[{std::string(in.device()), std::string(point.series)}];
-        if (const timestamp time{point.at_ms * 1'000'000}; time > known.value.time)
+        if (const timestamp time{point.at_ns()};
+            time > known.value.time || (time == known.value.time && point.details.replaces))
           known = {{time, point.value}, record.committed_at};
       }
   });

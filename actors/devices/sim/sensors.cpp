@@ -1,5 +1,6 @@
 // A sensor sends one point at a time and repeats it until a node acknowledges it. It also sends points again and sends
-// late ones, whose values must have no effect. Its last message is always a late point.
+// late ones, whose values must have no effect. Half of these are corrections, which count if they are of the newest
+// point. Its last message is always one of them.
 
 #include <algorithm>
 #include <bitvelocity/aggregate.hpp>
@@ -45,21 +46,24 @@ class sensors final : public sim::workload {
     const bool is_last = from.points_left == 0;
     if (is_last || (from.newest_ms > 0 && sim::lots::happens(from.late_percent, chance_))) {
       from.points_left -= is_last ? 1 : 0;
-      return send(from, from.newest_ms - static_cast<std::int64_t>(chance_.below(3) * 700), any_level());
+      return send(from, from.newest_ms - static_cast<std::int64_t>(chance_.below(3) * 700), any_level(),
+                  chance_.below(2) == 0);
     }
     --from.points_left;
     if (sim::lots::happens(from.change_percent, chance_)) from.level = any_level();
     from.newest_ms = world_.time().now().ns / 1'000'000;
-    send(from, from.newest_ms, from.level);
+    send(from, from.newest_ms, from.level, false);
   }
 
-  void send(sensor& from, std::int64_t at_ms, double value) {
+  void send(sensor& from, std::int64_t at_ms, double value, bool replaces) {
     telemetry::chunk_writer chunk;
-    chunk.add(from.device, "level", at_ms, value);
+    chunk.add(from.device, "level", at_ms, value, {.replaces = replaces});
     runtime::command_request request{};
     request.entity = telemetry::partition_key(entity_key::default_tenant, telemetry::partition_of(from.device));
-    request.command = telemetry::partition::contract::encode(
-        telemetry::partition::command(telemetry::partition::append{chunk.finish(), {}}));
+    namespace partition = telemetry::partition;
+    const partition::append batch{chunk.finish(), {}};
+    request.command = partition::contract::encode(replaces ? partition::command(partition::append_detailed{batch})
+                                                           : partition::command(batch));
     request.from.source = runtime::origin::node;
     attempt(from, request, from.acknowledged);
   }

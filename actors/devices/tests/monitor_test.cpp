@@ -316,4 +316,23 @@ TEST_CASE("monitor: however points are batched and repeated, the alert is open e
   }
 }
 
+TEST_CASE("monitor: a correction or a deletion that is delivered again changes nothing") {
+  const auto rules = plan_with({above_ten});
+  watched_device device(rules);
+  const auto stored = [&](std::vector<point> points, std::uint64_t version, std::vector<deleted_range> deleted = {}) {
+    return observe{rules, {{"t", start, std::move(points), {}, version, false, std::move(deleted)}}};
+  };
+  const point wrong{start, 20, true}, right{start, 5, true}, next{start + 1s, 30, true};
+  CHECK(device.send(stored({wrong}, 1)) == raised);
+  CHECK(device.send(stored({right}, 2)) == cleared);
+  CHECK(device.send(stored({wrong}, 1)) == nothing);
+  CHECK(device.send(stored({wrong, right}, 2)) == nothing);
+  CHECK(device.send(stored({next}, 3)) == raised);
+  const auto deletion = stored({}, 0, {{start, start + 2s, 4}});
+  CHECK(device.send(deletion) == cleared);
+  CHECK(device.send(stored({next}, 3)) == nothing);
+  CHECK(device.send(stored({next}, 5)) == raised);
+  CHECK(device.send(deletion) == nothing);
+}
+
 }  // namespace bv::devices::monitor

@@ -7,21 +7,22 @@
 #include <vector>
 
 #include "actors/devices/contracts/monitor.hpp"
+#include "actors/devices/telemetry/contracts/points.hpp"
 
 namespace bv::devices {
 
-inline constexpr std::string_view registry_name = "bv_devices";
+inline constexpr std::string_view registry_name = telemetry::device_registry_name;
 
 /// Devices, groups, alert rules and shelves.
 std::unique_ptr<runtime::projection> make_registry();
 
 /// The first letter of a row's key, which continues with the tenant.
 namespace registry_table {
-inline constexpr char devices = 'd';   ///< <device>: its row
-inline constexpr char members = 'm';   ///< <group>/<device>: empty
-inline constexpr char groups = 'g';    ///< <group>: its row
-inline constexpr char rules = 'r';     ///< <rule>: its definition
-inline constexpr char shelves = 's';   ///< <shelf>: its mapping
+inline constexpr char devices = 'd';                             ///< <device>: its row
+inline constexpr char members = telemetry::group_members_table;  ///< <group>/<device>: empty
+inline constexpr char groups = 'g';                              ///< <group>: its row
+inline constexpr char rules = 'r';                               ///< <rule>: its definition
+inline constexpr char shelves = 's';                             ///< <shelf>: its mapping
 inline constexpr char attached = 'a';  ///< <device>/<group>, one of them empty: a plan with its rules and shelves
 inline constexpr char counters = 'c';  ///< devices, attached, generation, group/<group>, sku/<sku>, sensed[/<sku>]
 }  // namespace registry_table

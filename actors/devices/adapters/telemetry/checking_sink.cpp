@@ -35,11 +35,12 @@ void arrival_clock::forget_older_half() {
   std::erase_if(last_ms_, [&](const auto& entry) { return entry.second <= *median; });
 }
 
-checking_sink::checking_sink(std::string_view tenant, timestamp now, duration keep_points, arrival_clock& clock,
+checking_sink::checking_sink(std::string_view tenant, timestamp now, point_rules rules, arrival_clock& clock,
                              device_check may_write)
     : tenant_(tenant),
       now_ms_(to_ms(now)),
-      oldest_ms_(std::max<std::int64_t>(1, to_ms(now - keep_points))),
+      oldest_ms_(std::max<std::int64_t>(1, to_ms(now - rules.keep_points))),
+      rules_(rules),
       clock_(clock),
       may_write_(std::move(may_write)) {}
 
@@ -63,14 +64,15 @@ std::optional<std::int64_t> checking_sink::arrival_ms_of(std::string_view series
   return arrival_ms_;
 }
 
-void checking_sink::point(std::string_view device, std::string_view series, timestamp at, double value) {
+void checking_sink::point(std::string_view device, std::string_view series, const reading& point) {
+  const auto& [at, has_time, value, exact] = point;
   constexpr double magnitude_max = 1e290;  // so that no sum overflows
   select(device);
   if (!allowed_) return reject(device, series, allowed_.error().code, allowed_.error().message);
   if (!(std::abs(value) <= magnitude_max))
     return reject(device, series, "value_too_large", "the magnitude of a value may be at most 1e290");
   auto at_ms = to_ms(at);
-  if (at == arrival()) {
+  if (!has_time && !rules_.keeps_arrival) {
     const auto given_ms = arrival_ms_of(series);
     if (!given_ms)
       return reject(device, series, "points_too_frequent",
@@ -84,7 +86,8 @@ void checking_sink::point(std::string_view device, std::string_view series, time
   if (at_ms > now_ms_ + to_ms(clock_lead_max))
     return reject(device, series, "point_in_future",
                   to_rfc3339(at) + " is more than an hour ahead; check the device's clock and time zone");
-  points_.add(partition_, device, series, at_ms, value);
+  points_.add(partition_, device, series, at_ms, value,
+              {static_cast<std::uint32_t>(at.ns % ns_per_ms), exact, has_time && rules_.replaces, rules_.is_offline});
 }
 
 // A caller cannot add to the counts of a device that it may not write for.

@@ -32,6 +32,14 @@ class arrival_clock {
   std::int64_t forgotten_ms_ = 0;
 };
 
+struct point_rules {
+  duration keep_points;
+  bool keeps_text = false;
+  bool replaces = false;       ///< a point with a time of its own replaces an earlier one
+  bool is_offline = false;     ///< the payload reports that the device is gone
+  bool keeps_arrival = false;  ///< a point without a time has the parser's, instead of one from the arrival clock
+};
+
 /// Collects the points of one payload that the caller may write and the store can keep, and rejects the others. Series
 /// names are valid, and values finite, as the parsers ensure.
 class checking_sink final : public point_sink {
@@ -39,13 +47,14 @@ class checking_sink final : public point_sink {
   using device_check = std::function<result<void>(std::string_view device)>;
 
   /// `tenant` and `clock` must outlive the sink.
-  checking_sink(std::string_view tenant, timestamp now, duration keep_points, arrival_clock& clock,
+  checking_sink(std::string_view tenant, timestamp now, point_rules rules, arrival_clock& clock,
                 device_check may_write);
 
-  /// The time that parsers give to points without one. No whole millisecond equals it.
-  [[nodiscard]] timestamp arrival() const { return {from_ms(now_ms_).ns + 1}; }
+  /// The time that parsers give to points without one.
+  [[nodiscard]] timestamp arrival() const { return from_ms(now_ms_); }
 
-  void point(std::string_view device, std::string_view series, timestamp at, double value) override;
+  void point(std::string_view device, std::string_view series, const reading& point) override;
+  bool keeps_text() const override { return rules_.keeps_text; }
   void reject(std::string_view device, std::string_view series, std::string_view code,
               std::string_view message) override;
 
@@ -58,6 +67,7 @@ class checking_sink final : public point_sink {
 
   const std::string_view tenant_;
   const std::int64_t now_ms_, oldest_ms_;
+  const point_rules rules_;
   arrival_clock& clock_;
   const device_check may_write_;
   point_set points_;

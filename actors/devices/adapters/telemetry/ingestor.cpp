@@ -6,7 +6,6 @@
 
 #include "actors/devices/adapters/telemetry/checking_sink.hpp"
 #include "actors/devices/adapters/telemetry/formats/profile_message.hpp"
-#include "actors/devices/telemetry/contracts/partition.hpp"
 #include "actors/devices/telemetry/contracts/settings.hpp"
 
 namespace bv::telemetry {
@@ -61,8 +60,9 @@ struct ingestor::parts : std::enable_shared_from_this<parts> {
       : gateway(guard),
         entities(node),
         contract(guard.contracts().find(partition_type)),
-        profiles(with_default_topic(config.of<ingestion_settings>().profiles)),
-        keep_points(config.of<store_settings>().keep_points),
+        settings(config.of<ingestion_settings>()),
+        profiles(with_default_topic(settings.profiles)),
+        rules{config.of<store_settings>().keep_points, settings.keeps_text, settings.last_duplicate_wins},
         now(std::move(time)),
         queue(node),
         places(queue_limit, write_queue::queued_bytes_max, config.of<edge::shares>()) {}
@@ -75,19 +75,23 @@ struct ingestor::parts : std::enable_shared_from_this<parts> {
   /// As check(), and audits a denial. Without a device, checks only that the caller has the scope.
   [[nodiscard]] result<void> admit(const edge::caller& who, std::string_view scope, std::string_view device) const;
   void parse_topic(const topic_match& topic, std::string_view payload, timestamp arrival, checking_sink& sink) const;
-  void store(const edge::caller& who, std::string_view device, const std::function<result<void>(checking_sink&)>& parse,
-             write_handler done);
+  void store(const edge::caller& who, std::string_view device, bool is_offline,
+             const std::function<result<void>(checking_sink&)>& parse, write_handler done);
+  /// Sends a command that deletes data of the device, and audits it under its name.
+  void remove(const edge::caller& who, const std::string& device, const char* name, const partition::command& command,
+              std::function<void(result<void>)> done);
 
   const edge::guard& gateway;
   runtime::gateway& entities;
   const schema::aggregate_contract* const contract;
+  const ingestion_settings settings;
   const std::vector<profile> profiles;
-  const duration keep_points;
+  const point_rules rules;
   const edge::time_source now;
   const write_queue queue;
   edge::bulkhead places;  ///< of the queue's bytes
   arrival_clock& arrivals = shared_arrival_clock();
-  std::atomic<std::uint64_t> accepted{0}, rejected{0};
+  std::atomic<std::uint64_t> accepted{0}, rejected{0}, ignored{0};
 };
 
 result<void> ingestor::parts::check(const edge::caller& who, std::string_view scope, std::string_view device) const {
@@ -117,19 +121,24 @@ void ingestor::parts::parse_topic(const topic_match& topic, std::string_view pay
   const bool any_format = topic.matched == &profiles.front();
   if (!any_format)
     parse_message(topic, payload, arrival, sink);
-  else if (const auto parsed = parse_payload(std::nullopt, payload, {topic.device, arrival}, sink); !parsed)
+  else if (const auto parsed =
+               parse_payload(std::nullopt, payload, {topic.device, arrival, {}, settings.device_tags}, sink);
+           !parsed)
     sink.reject(topic.device, {}, parsed.error().code, parsed.error().message);
 }
 
-void ingestor::parts::store(const edge::caller& who, std::string_view device,
+void ingestor::parts::store(const edge::caller& who, std::string_view device, bool is_offline,
                             const std::function<result<void>(checking_sink&)>& parse, write_handler done) {
   if (auto allowed = admit(who, write_scope, device); !allowed) return done(failure(std::move(allowed).error()));
-  checking_sink sink(who.tenant(), now(), keep_points, arrivals, [&](std::string_view named) {
+  auto chosen = rules;
+  chosen.is_offline = is_offline;
+  checking_sink sink(who.tenant(), now(), chosen, arrivals, [&](std::string_view named) {
     return !device.empty() && named == device ? result<void>{} : check(who, write_scope, named);
   });
   const auto parsed = parse(sink);
   if (!parsed) sink.reject(device, {}, parsed.error().code, parsed.error().message);
   auto points = sink.take();
+  if (auto fits = points.check_size(); !fits) return done(failure(std::move(fits).error()));
   auto holder = edge::claimant::of(who, places.each());
   holder.by_wire = 0;  // each protocol has its own queue
   const auto place = places.take(holder, points.size_bytes());
@@ -141,9 +150,30 @@ void ingestor::parts::store(const edge::caller& who, std::string_view device,
         if (outcome) {
           self->accepted += outcome->accepted;
           self->rejected += outcome->rejected;
+          self->ignored += outcome->ignored;
         }
         done(parsed ? std::move(outcome) : failure(parsed.error()));
       });
+}
+
+void ingestor::parts::remove(const edge::caller& who, const std::string& device, const char* name,
+                             const partition::command& command, std::function<void(result<void>)> done) {
+  if (auto allowed = admit(who, manage_scope, device); !allowed) return done(std::move(allowed));
+  const runtime::command_request request{.entity = partition_key(who.tenant(), partition_of(device)),
+                                         .command = partition::contract::encode(command),
+                                         .from = {.principal = who.signature(), .source = who.source()}};
+  const auto finish = [self = shared_from_this(), who, device, name,
+                       done = std::move(done)](const result<runtime::receipt>& receipt) {
+    const auto entity = entity_key::trusted(who.tenant(), partition_type, device);
+    self->gateway.audit(who, edge::element::command_of(*self->contract, *self->contract->find_command(name)), &entity,
+                        receipt ? nullptr : &receipt.error());
+    if (!receipt && receipt.error().code == "unknown_member")
+      return done(failure(error_kind::unavailable, "cluster_upgrading", "this needs every node to be upgraded"));
+    done(receipt.map([](const runtime::receipt&) {}));
+  };
+  // The command seals the partition, for which the read model must have the previous seal.
+  entities.when_current(
+      {}, [self = shared_from_this(), request, finish](const result<void>&) { self->entities.ask(request, finish); });
 }
 
 ingestor::ingestor(const edge::guard& gateway, runtime::gateway& entities, const config::values& config,
@@ -167,7 +197,7 @@ void ingestor::ingest(const edge::caller& who, const topic_match& topic, std::st
     parts_->parse_topic(topic, payload, sink.arrival(), sink);
     return {};
   };
-  parts_->store(who, topic.device, parse, std::move(done));
+  parts_->store(who, topic.device, reports_offline(topic, payload), parse, std::move(done));
 }
 
 bool ingestor::may_write(const edge::caller& who, std::string_view device) const {
@@ -180,7 +210,9 @@ void ingestor::ingest_authorized(std::string_view tenant, const topic_match& top
     if (named == topic.device) return {};
     return failure(error_kind::invalid, "device_mismatch", "a will can have points only of its topic's device");
   };
-  checking_sink sink(tenant, parts_->now(), parts_->keep_points, parts_->arrivals, only_topic_device);
+  auto rules = parts_->rules;
+  rules.is_offline = rules.keeps_arrival = true;
+  checking_sink sink(tenant, parts_->now(), rules, parts_->arrivals, only_topic_device);
   const auto free_ms = in_order ? parts_->arrivals.next_ms(tenant, topic.device, to_ms(at)) : std::nullopt;
   parts_->parse_topic(topic, payload, from_ms(free_ms.value_or(to_ms(at))), sink);
   parts_->queue.write(std::string(tenant), sink.take(), std::move(done));
@@ -188,26 +220,25 @@ void ingestor::ingest_authorized(std::string_view tenant, const topic_match& top
 
 void ingestor::ingest(const edge::caller& who, const batch_request& batch, write_handler done) const {
   const auto parse = [&](checking_sink& sink) {
-    return parse_payload(std::nullopt, batch.payload, {batch.device, sink.arrival(), batch.precision}, sink);
+    const auto& chosen = parts_->settings;
+    return parse_payload(std::nullopt, batch.payload,
+                         {batch.device, sink.arrival(), batch.precision, chosen.device_tags, chosen.default_device,
+                          chosen.separates_buckets ? batch.bucket : std::string_view()},
+                         sink);
   };
-  parts_->store(who, batch.device, parse, std::move(done));
+  parts_->store(who, batch.device, false, parse, std::move(done));
 }
 
 void ingestor::forget(const edge::caller& who, std::string_view device, std::optional<std::string> series,
                       std::function<void(result<void>)> done) const {
-  if (auto allowed = parts_->admit(who, manage_scope, device); !allowed) return done(std::move(allowed));
-  parts_->entities.ask({.entity = partition_key(who.tenant(), partition_of(device)),
-                        .command = partition::contract::encode(
-                            partition::command(partition::forget{std::string(device), std::move(series)})),
-                        .from = {.principal = who.signature(), .source = who.source()}},
-                       [self = parts_, who, device = std::string(device),
-                        done = std::move(done)](const result<runtime::receipt>& receipt) {
-                         const auto entity = entity_key::trusted(who.tenant(), partition_type, device);
-                         const auto& command = *self->contract->find_command("forget");
-                         self->gateway.audit(who, edge::element::command_of(*self->contract, command), &entity,
-                                             receipt ? nullptr : &receipt.error());
-                         done(receipt.map([](const runtime::receipt&) {}));
-                       });
+  const std::string id(device);
+  parts_->remove(who, id, "forget", partition::forget{id, std::move(series)}, std::move(done));
+}
+
+void ingestor::delete_range(const edge::caller& who, partition::delete_range range,
+                            std::function<void(result<void>)> done) const {
+  const auto device = range.device;
+  parts_->remove(who, device, "deleteRange", std::move(range), std::move(done));
 }
 
 void ingestor::measure(edge::metrics& page, const std::string& prefix) const {
@@ -215,6 +246,8 @@ void ingestor::measure(edge::metrics& page, const std::string& prefix) const {
                static_cast<double>(parts_->accepted));
   page.counter(prefix + "_points_rejected_total", "Telemetry points that were rejected.",
                static_cast<double>(parts_->rejected));
+  page.counter(prefix + "_points_ignored_total", "Acknowledged telemetry points whose time already had another value.",
+               static_cast<double>(parts_->ignored));
 }
 
 }  // namespace bv::telemetry

@@ -10,6 +10,7 @@
 
 #include "actors/devices/adapters/telemetry/formats/payload.hpp"
 #include "actors/devices/adapters/telemetry/formats/profiles.hpp"
+#include "actors/devices/telemetry/contracts/partition.hpp"
 #include "actors/devices/telemetry/contracts/write_queue.hpp"
 
 namespace bv::telemetry {
@@ -17,6 +18,11 @@ namespace bv::telemetry {
 /// The table `[ingestion]`.
 struct ingestion_settings {
   std::vector<profile> profiles;
+  bool last_duplicate_wins = false;
+  bool keeps_text = false;
+  bool separates_buckets = false;
+  std::vector<std::string> device_tags = {"device"};
+  std::string default_device;
 };
 
 /// A batch that was sent over HTTP.
@@ -24,6 +30,7 @@ struct batch_request {
   std::string_view device;  ///< empty: each record names its device
   std::string_view payload;
   std::optional<duration> precision = {};
+  std::string_view bucket = {};  ///< as an InfluxDB client names it
 };
 
 /// Parses telemetry, authorizes it per device and stores it. It has no thread and never waits: parsing takes the
@@ -47,7 +54,7 @@ class ingestor {
   /// Stores an MQTT message. An unreadable payload is no error: it is counted among the device's rejections.
   void ingest(const edge::caller& who, const topic_match& topic, std::string_view payload, write_handler done) const;
   [[nodiscard]] bool may_write(const edge::caller& who, std::string_view device) const;
-  /// Stores a message for which may_write() was true earlier. Points without a time get `at`, so repeating it is safe.
+  /// Stores a will for which may_write() was true earlier. Points without a time get `at`, so repeating it is safe.
   /// If the device's next message has not arrived yet (`in_order`), they get the next free millisecond from `at` on.
   void ingest_authorized(std::string_view tenant, const topic_match& topic, std::string_view payload, timestamp at,
                          bool in_order, write_handler done) const;
@@ -59,7 +66,11 @@ class ingestor {
   void forget(const edge::caller& who, std::string_view device, std::optional<std::string> series,
               std::function<void(result<void>)> done) const;
 
-  /// Adds `PREFIX_points_accepted_total` and `PREFIX_points_rejected_total`.
+  /// Deletes the points of a series in a range. Errors: `series_unknown`, `range_not_aligned`, `cluster_upgrading`.
+  void delete_range(const edge::caller& who, partition::delete_range range,
+                    std::function<void(result<void>)> done) const;
+
+  /// Adds `PREFIX_points_accepted_total`, `PREFIX_points_rejected_total` and `PREFIX_points_ignored_total`.
   void measure(edge::metrics& page, const std::string& prefix) const;
 
  private:

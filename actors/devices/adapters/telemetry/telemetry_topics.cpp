@@ -5,6 +5,13 @@
 namespace bv::mqtt {
 namespace {
 
+/// The message has reached its subscribers, so it succeeds even if points were not stored. The reason string says so.
+verdict verdict_with_losses(const result<telemetry::write_outcome>& outcome) {
+  if (!outcome || outcome->rejected + outcome->ignored == 0) return verdict_of(outcome);
+  const auto reason = outcome->examples.empty() ? "point_conflict" : outcome->examples.front().code;
+  return {.detail = "points not stored: " + std::to_string(outcome->rejected + outcome->ignored) + " (" + reason + ")"};
+}
+
 class telemetry_topics final : public topic_service {
  public:
   telemetry_topics(telemetry::ingestor store, runtime::tracer& tracer) : store_(std::move(store)), tracer_(tracer) {}
@@ -21,7 +28,7 @@ class telemetry_topics final : public topic_service {
     store_.ingest(request.who, *topic, request.message.payload,
                   [span, done = std::move(done)](const result<telemetry::write_outcome>& outcome) {
                     span.end(outcome);
-                    done(verdict_of(outcome));
+                    done(verdict_with_losses(outcome));
                   });
   }
 

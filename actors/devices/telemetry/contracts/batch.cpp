@@ -25,14 +25,21 @@ entity_key partition_key(std::string_view tenant, unsigned partition) {
   return entity_key::trusted(tenant, partition_type, std::to_string(partition));
 }
 
-void put_value(bytes& out, double value) {
+void put_value(bytes& out, double value, const point_details& details) {
+  if (details.any()) {
+    const auto flags = (details.replaces ? replaces_flag : 0) | (details.is_offline ? offline_flag : 0) |
+                       (details.exact.empty() ? 0 : exact_flag);
+    storage::put_varint(out, (std::uint64_t{details.extra_ns} * 8 + flags) * 16 + details_code);
+    if (!details.exact.empty()) storage::put_prefixed(out, details.exact);
+  }
   for (unsigned scale = 0; scale < binary_scale; ++scale)
     if (const auto integer = to_integer(value, scale)) return storage::put_varint(out, zigzag(*integer) * 16 + scale);
   storage::put_varint(out, binary_scale);
   storage::put_fixed(out, value);
 }
 
-void chunk_writer::add(std::string_view device, std::string_view series, std::int64_t at_ms, double value) {
+void chunk_writer::add(std::string_view device, std::string_view series, std::int64_t at_ms, double value,
+                       const point_details& details) {
   if (names_.empty()) base_ms_ = at_ms;
   if (section_.empty() || device != device_) {
     end_section();
@@ -41,7 +48,8 @@ void chunk_writer::add(std::string_view device, std::string_view series, std::in
   }
   storage::put_varint(section_, index_of(series));
   storage::put_varint(section_, zigzag(at_ms - std::exchange(previous_ms_, at_ms)));
-  put_value(section_, value);
+  put_value(section_, value, details);
+  has_details_ = has_details_ || details.any();
 }
 
 std::size_t chunk_writer::index_of(std::string_view series) {
@@ -114,6 +122,8 @@ bool admission::admits(std::string_view device, std::string_view series) const {
 
 std::string admission::text() const {
   auto all = std::to_string(oldest_ms);
+  for (std::size_t previous = 0; const auto position : conflicts)
+    (all += ' ') += std::to_string(position - std::exchange(previous, position));
   for (const auto& [device, names] : limited) {
     (all += '\n') += device;
     for (const auto& name : names) (all += '\t') += name;
@@ -123,8 +133,14 @@ std::string admission::text() const {
 
 admission admission::parse(std::string_view text) {
   admission parsed;
-  const auto oldest = take_until(text, '\n');
-  std::from_chars(oldest.data(), oldest.data() + oldest.size(), parsed.oldest_ms);
+  auto numbers = take_until(text, '\n');
+  const auto take_number = [&](auto& number) {
+    const auto digits = take_until(numbers, ' ');
+    std::from_chars(digits.data(), digits.data() + digits.size(), number);
+  };
+  take_number(parsed.oldest_ms);
+  for (std::size_t position = 0, distance = 0; !numbers.empty(); parsed.conflicts.push_back(position += distance))
+    take_number(distance);
   while (!text.empty()) {
     auto line = take_until(text, '\n');
     auto& names = parsed.limited[std::string(take_until(line, '\t'))];
@@ -146,7 +162,7 @@ result<void> for_each_point(const runtime::logged_event& event,
   batch_reader in(appended->batch);
   while (in.next_section())
     if (!wants_device || wants_device(in.device()))
-      for (batch_point point; in.next(point);) visit(in.device(), point.series, from_ms(point.at_ms), point.value);
+      for (batch_point point; in.next(point);) visit(in.device(), point);
   if (!in.ok()) return failure(error_kind::internal, "batch_invalid", "a stored batch of points cannot be decoded");
   return {};
 }

@@ -13,6 +13,7 @@ struct OpenSeries {
   sealedUntilMs @2 :Int64 $Bv.doc("Every sealed point is earlier than this time.");
   lastMs @3 :Int64 $Bv.doc("The time of the open point that arrived last.");
   points @4 :Data $Bv.doc("The open points, in order of arrival.");
+  openUntilNs @5 :Int64 $Bv.doc("Every open point is earlier than this time. 0 in the states of version 0.3.");
 }
 
 struct SeriesOfDevice {
@@ -57,20 +58,32 @@ struct State $Bv.doc("A partition of the series store: the series of its devices
   horizons @8 :Horizons;
   sealedUntilMs @9 :Int64 $Bv.doc("Every sealed point is earlier than this time.");
   rejectedSinceSeal @10 :Int64 $Bv.instant $Bv.internal;  # the earliest lastAt of a count that has changed; 0: none
+  seriesBytes @11 :UInt64 $Bv.internal;  # what the series count against the partition's limit; 0: not computed
 }
 
 struct Append {
   batch @0 :Data $Bv.doc("Points in the format of batch.hpp.");
   rejections @1 :List(RejectedPoints) $Bv.doc("Counts to add.");
+  reportsConflicts @2 :Bool $Bv.doc("Rejects the batch if a point would be ignored in favour of another value for its time.");
 }
+# Version 0.3 would misread the details of points, so they need a command that it rejects.
+struct AppendDetailed { append @0 :Append; }
 struct Seal {}
 struct Forget {
   device @0 :Text $Bv.maxLength(100);
-  series @1 :Text $Bv.optional $Bv.maxLength(128) $Bv.doc("Absent: all series of the device, and its rejection counts.");
+  series @1 :Text $Bv.optional $Bv.maxLength(1024) $Bv.doc("Absent: all series of the device, and its rejection counts.");
+}
+struct DeleteRange {
+  device @0 :Text $Bv.maxLength(100);
+  series @1 :Text $Bv.maxLength(1024);
+  from @2 :Int64 $Bv.instant;
+  until @3 :Int64 $Bv.instant;
 }
 
 const batchInvalid :Bv.Rejection = (code = "batch_invalid", why = "The batch of points cannot be decoded.");
-const pointsNotAdmitted :Bv.Rejection = (code = "points_not_admitted", why = "Some points of the batch exceed a series limit or are too old.");
+const pointsNotAdmitted :Bv.Rejection = (code = "points_not_admitted", why = "Some points of the batch exceed a series limit, are too old or conflict with stored ones.");
+const detailsUnsupported :Bv.Rejection = (code = "details_unsupported", why = "A member of the cluster cannot read the details of points.");
+const rangeNotAligned :Bv.Rejection = (code = "range_not_aligned", why = "The range begins or ends within an hour of which only roll-ups remain.");
 const seriesUnknown :Bv.Rejection = (code = "series_unknown", why = "The device has no such series.");
 
 struct Command {
@@ -78,6 +91,10 @@ struct Command {
     append @0 :Append $Bv.internal $Bv.doc("Stores a batch of points.") $Bv.rejects([.batchInvalid, .pointsNotAdmitted]);
     seal @1 :Seal $Bv.internal $Bv.timer $Bv.doc("Compresses the open points and computes their roll-ups.");
     forget @2 :Forget $Bv.internal $Bv.doc("Removes series.") $Bv.rejects([.seriesUnknown]);
+    appendDetailed @3 :AppendDetailed $Bv.internal $Bv.doc("Stores a batch of points that have details.")
+        $Bv.rejects([.batchInvalid, .pointsNotAdmitted, .detailsUnsupported]);
+    deleteRange @4 :DeleteRange $Bv.internal $Bv.doc("Deletes the points of a series in [from, until).")
+        $Bv.rejects([.seriesUnknown, .rangeNotAligned]);
   }
 }
 
@@ -85,6 +102,7 @@ struct Appended {
   batch @0 :Data $Bv.internal;
   added @1 :List(NumberedSeries) $Bv.internal;
   rejections @2 :List(RejectedPoints) $Bv.doc("The new totals.");
+  seriesBytes @3 :UInt64 $Bv.internal;  # the new total, if series were added
 }
 # Each Data below is a list of blocks: a series number and a block of rules/blocks.hpp.
 struct PointsSealed { points @0 :Data $Bv.internal; }
@@ -95,9 +113,11 @@ struct HoursSealed $Bv.doc("Completes a seal.") {
   at @2 :Int64 $Bv.instant;
   horizons @3 :Horizons;
   rejections @4 :List(RejectedPoints) $Bv.doc("The totals that have changed since the last seal; a count of 0 removes one.");
+  erased @5 :Data $Bv.internal;  # series numbers, each with the ranges that leave the earlier blocks (rules/changes.hpp)
 }
 struct SeriesAdded { series @0 :List(NumberedSeries); }
 struct SeriesRemoved { series @0 :List(NumberedSeries); }
+struct RangeDeleted { device @0 :Text; series @1 :Text; from @2 :Int64 $Bv.instant; until @3 :Int64 $Bv.instant; }
 
 # In the order in which retention drops them.
 struct Event {
@@ -108,5 +128,6 @@ struct Event {
     hoursSealed @3 :HoursSealed;
     seriesAdded @4 :SeriesAdded;
     seriesRemoved @5 :SeriesRemoved;
+    rangeDeleted @6 :RangeDeleted;
   }
 }

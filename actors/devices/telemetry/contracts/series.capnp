@@ -11,15 +11,24 @@ const seriesUnknown :Bv.Rejection = (code = "series_unknown", why = "The device 
 const windowEmpty :Bv.Rejection = (code = "window_empty", why = "The window ends before it begins.");
 const timeZoneUnknown :Bv.Rejection = (code = "time_zone_unknown", why = "The IANA database has no such time zone.");
 const tooManyBuckets :Bv.Rejection = (code = "too_many_buckets", why = "The step divides the range into more than 10,000 buckets.");
+const selectorInvalid :Bv.Rejection = (code = "selector_invalid", why = "A tag or a matcher is malformed.");
+const selectionTooLarge :Bv.Rejection = (code = "selection_too_large", why = "The query selects too many series, points or buckets.");
 
 struct TelemetryPoint {
   at @0 :Int64 $Bv.instant;
-  value @1 :Float64;
+  value @1 :Float64 $Bv.doc("0 for a text that is neither a number nor a state such as ON.");
+  text @2 :Text $Bv.optional $Bv.doc("Present if the point is a text.");
+  integer @3 :Text $Bv.optional $Bv.doc("The exact decimal digits, if the point is an integer of a magnitude above 2^53.");
+  exactAt @4 :Text $Bv.optional $Bv.doc("The time in RFC 3339, if it is not a whole millisecond. JSON cuts `at` to milliseconds.");
 }
+
+struct BvSeriesTag { key @0 :Text; value @1 :Text; }
 
 struct TelemetrySeries {
   name @0 :Text;
   latest @1 :TelemetryPoint $Bv.optional $Bv.doc("The point with the greatest time. Absent once all points have expired.");
+  metric @2 :Text $Bv.doc("The name without its tags.");
+  tags @3 :List(BvSeriesTag);
 }
 
 struct ListDeviceSeries $Bv.doc("A device's series by name, each with its latest value.") $Bv.rejects([.notOwner])
@@ -64,10 +73,11 @@ struct LastSeenList {
   lag @1 :UInt64 $Bv.doc("Number of events that the read model has yet to apply.");
 }
 
-struct ReadSeriesPoints $Bv.doc("The points of a series in [from, until), oldest first.") $Bv.rejects([.notOwner, .seriesUnknown, .windowEmpty])
+struct ReadSeriesPoints $Bv.doc("The points of a series in [from, until), oldest first. A page does not end within a millisecond.")
+    $Bv.rejects([.notOwner, .seriesUnknown, .windowEmpty, .selectionTooLarge])
     $Bv.route(method = "GET", path = "/api/bv/telemetry/devices/{device}/points") $Bv.scope("telemetry:read") $Bv.answers("SeriesPoints") {
   device @0 :Text $Bv.entityId $Bv.example("\"shelf-7\"");
-  series @1 :Text $Bv.minLength(1) $Bv.maxLength(128) $Bv.example("\"temperature\"");
+  series @1 :Text $Bv.minLength(1) $Bv.maxLength(1024) $Bv.example("\"temperature\"");
   from @2 :Int64 $Bv.instant $Bv.doc("Inclusive. Defaults to 24 hours before until.");
   until @3 :Int64 $Bv.instant $Bv.doc("Exclusive. Defaults to the end of the current minute.");
   limit @4 :UInt32 = 1000 $Bv.min(1) $Bv.max(100000);
@@ -83,7 +93,7 @@ struct ReadSeriesBuckets $Bv.doc("Count, minimum, maximum, mean and sum of a ser
     $Bv.rejects([.notOwner, .seriesUnknown, .windowEmpty, .timeZoneUnknown, .tooManyBuckets])
     $Bv.route(method = "GET", path = "/api/bv/telemetry/devices/{device}/buckets") $Bv.scope("telemetry:read") $Bv.answers("SeriesBuckets") {
   device @0 :Text $Bv.entityId $Bv.example("\"shelf-7\"");
-  series @1 :Text $Bv.minLength(1) $Bv.maxLength(128) $Bv.example("\"temperature\"");
+  series @1 :Text $Bv.minLength(1) $Bv.maxLength(1024) $Bv.example("\"temperature\"");
   from @2 :Int64 $Bv.instant $Bv.doc("Inclusive. Defaults to 24 hours before until.");
   until @3 :Int64 $Bv.instant $Bv.doc("Exclusive. Defaults to the end of the current minute.");
   step @4 :Text $Bv.optional $Bv.pattern("[1-9][0-9]{0,3}[smhd]") $Bv.example("\"1h\"")
@@ -104,6 +114,54 @@ struct TelemetryBucket {
 struct SeriesBuckets {
   step @0 :Text;
   items @1 :List(TelemetryBucket);
+  lag @2 :UInt64 $Bv.doc("Number of events that the read model has yet to apply.");
+}
+
+struct AggregateBvSeries $Bv.doc("Count, minimum, maximum, mean and sum per step over the points of many series.")
+    $Bv.rejects([.notOwner, .windowEmpty, .timeZoneUnknown, .tooManyBuckets, .selectorInvalid, .selectionTooLarge])
+    $Bv.route(method = "GET", path = "/api/bv/telemetry/aggregate") $Bv.scope("telemetry:read") $Bv.answers("BvSeriesAggregate") {
+  metric @0 :Text $Bv.minLength(1) $Bv.maxLength(1024) $Bv.example("\"temperature\"") $Bv.doc("The name of the series without its tags.");
+  group @1 :Text $Bv.optional $Bv.maxLength(100) $Bv.doc("Only the devices that are in this group now.");
+  devices @2 :List(Text) $Bv.maxLength(200) $Bv.doc("Only these devices.");
+  tags @3 :List(Text) $Bv.maxLength(16) $Bv.doc("Only series with all these tags, each written as KEY=VALUE.");
+  by @4 :Text $Bv.optional $Bv.maxLength(128) $Bv.doc("A tag's key, or `device`: one result for each of its values.");
+  from @5 :Int64 $Bv.instant $Bv.doc("Inclusive. Defaults to 24 hours before until.");
+  until @6 :Int64 $Bv.instant $Bv.doc("Exclusive. Defaults to the end of the current minute.");
+  step @7 :Text $Bv.optional $Bv.pattern("[1-9][0-9]{0,3}[smhd]") $Bv.example("\"1h\"") $Bv.doc("As in ReadSeriesBuckets.");
+  maxBuckets @8 :UInt32 = 720 $Bv.min(1) $Bv.max(5000) $Bv.doc("As in ReadSeriesBuckets.");
+  timeZone @9 :Text $Bv.optional $Bv.maxLength(64) $Bv.example("\"Europe/Berlin\"") $Bv.doc("An IANA name. Defaults to UTC.");
+}
+
+struct BvAggregatedSeries {
+  key @0 :Text $Bv.doc("The value of `by`. Empty without `by`, and for series that lack the tag.");
+  series @1 :UInt32 $Bv.doc("How many series were selected.");
+  buckets @2 :List(TelemetryBucket);
+}
+
+struct BvSeriesAggregate {
+  step @0 :Text;
+  items @1 :List(BvAggregatedSeries) $Bv.doc("Sorted by key.");
+  lag @2 :UInt64 $Bv.doc("Number of events that the read model has yet to apply.");
+}
+
+struct SelectBvSeries $Bv.doc("The numbers of many series in [from, until), with the labels that Prometheus gets by remote read.")
+    $Bv.rejects([.notOwner, .windowEmpty, .selectorInvalid, .selectionTooLarge])
+    $Bv.route(method = "GET", path = "/api/bv/telemetry/select") $Bv.scope("telemetry:read") $Bv.answers("BvSelectedSeriesList") {
+  match @0 :List(Text) $Bv.maxLength(32) $Bv.example("[\"__name__=temperature\"]")
+      $Bv.doc("Each is a label, one of = != =~ !~, and a value or regular expression. One space after the operator is skipped.");
+  from @1 :Int64 $Bv.instant $Bv.doc("Inclusive. Defaults to 24 hours before until.");
+  until @2 :Int64 $Bv.instant $Bv.doc("Exclusive. Defaults to the end of the current minute.");
+}
+
+struct BvSelectedSeries {
+  labels @0 :List(BvSeriesTag) $Bv.doc("Sorted by key.");
+  timesMs @1 :List(Int64) $Bv.doc("Ascending milliseconds since 1970. Of several points in a millisecond, the last is returned.");
+  values @2 :List(Float64);
+}
+
+struct BvSelectedSeriesList {
+  items @0 :List(BvSelectedSeries) $Bv.doc("Sorted by labels. Series without numbers in the range are omitted.");
+  selected @1 :UInt32 $Bv.doc("How many series matched.");
   lag @2 :UInt64 $Bv.doc("Number of events that the read model has yet to apply.");
 }
 

@@ -29,7 +29,7 @@ config::table settings_table() {
       .key("keep_hours", age(), &store_settings::keep_hours)
       .key("keep_batches", age(), &store_settings::keep_batches)
       .key("way_back", age(), &store_settings::way_back)
-      .key("series_per_device_max", config::integer(1, 4096), &store_settings::series_per_device_max)
+      .key("series_per_device_max", config::integer(1, 65'536), &store_settings::series_per_device_max)
       .check(check_order_of_expiry);
 }
 

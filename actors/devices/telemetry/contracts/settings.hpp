@@ -15,7 +15,7 @@ struct store_settings {
   duration keep_hours = std::chrono::days{1825};
   duration keep_batches = std::chrono::hours{1};
   duration way_back = std::chrono::minutes{10};
-  std::uint32_t series_per_device_max = 64;
+  std::uint32_t series_per_device_max = 10'000;
   friend bool operator==(const store_settings&, const store_settings&) = default;
 };
 

@@ -22,6 +22,7 @@ struct write_outcome {
 
   std::uint64_t accepted = 0, rejected = 0;
   std::vector<point_rejection> examples = {};  ///< the first rejections
+  std::uint64_t ignored = 0;  ///< accepted points that were not stored, because their time has another value
 };
 using write_handler = std::function<void(result<write_outcome>)>;
 
@@ -29,11 +30,14 @@ using write_handler = std::function<void(result<write_outcome>)>;
 class point_set {
  public:
   /// `partition` is partition_of(device).
-  void add(unsigned partition, std::string_view device, std::string_view series, std::int64_t at_ms, double value);
+  void add(unsigned partition, std::string_view device, std::string_view series, std::int64_t at_ms, double value,
+           const point_details& details = {});
   /// Adds a rejected point to the outcome. If `counted`, it is also added to the device's stored counts.
   void reject(point_rejection rejection, bool counted);
   /// What its points will take in the queue.
   [[nodiscard]] std::size_t size_bytes() const;
+  /// Error `payload_too_large` if they would not fit into an empty queue. The set is then incomplete.
+  [[nodiscard]] result<void> check_size() const;
 
  private:
   friend class write_queue;
@@ -47,12 +51,16 @@ class point_set {
     unsigned partition = 0;
     bytes batch = {};
     std::vector<rejection_count> rejections = {};
+    bool has_details = false;
   };
 
+  void count(point_rejection rejection);
+  static part finish(unsigned partition, chunk_writer& writer);
   std::vector<part> take_parts();
 
   std::array<std::unique_ptr<chunk_writer>, partition_count> writers_;
   std::vector<part> full_;
+  std::size_t full_bytes_ = 0;
   std::map<std::pair<std::string, std::string>, rejection_count> counts_;  ///< by device and code
   write_outcome outcome_;
 };
@@ -67,7 +75,8 @@ class write_queue {
   explicit write_queue(runtime::gateway& entities);
 
   /// Calls `done` once, on any thread, when all accepted points are committed. It must not block. After an error, some
-  /// of the points may be stored; sending them again is safe. Errors: `overloaded`, and those of the gateway.
+  /// of the points may be stored; sending them again is safe. Errors: `overloaded`, `cluster_upgrading`, and
+  /// those of the gateway.
   void write(std::string_view tenant, point_set points, write_handler done) const;
 
  private:

@@ -3,12 +3,17 @@
 //
 // Times and values are stored as differences, so a regular clock and a constant value take no bits. Values become
 // integers at the smallest decimal scale that fits the whole block (numbers.hpp), and otherwise keep their bits.
+//
+// If a point has nanoseconds or an exact value, the block has the flag `detailed` and two more columns: the nanoseconds
+// in their common unit, and indexes into a list of the distinct exact values.
 #include "actors/devices/telemetry/rules/blocks.hpp"
 
 #include <algorithm>
 #include <bit>
+#include <bitvelocity/mutation.hpp>
 #include <bitvelocity/toolkit/encoding.hpp>
 #include <initializer_list>
+#include <map>
 #include <numeric>
 
 #include "actors/devices/telemetry/contracts/numbers.hpp"
@@ -91,6 +96,9 @@ std::int64_t wrapping_multiply(std::uint64_t a, std::int64_t b) {
 /// The largest of these that divides all times is their unit.
 constexpr std::array<std::int64_t, 7> time_units{1, 10, 100, second_ms, 10 * second_ms, minute_ms, hour_ms};
 
+/// Added to the scale and the time unit, which share a byte.
+constexpr unsigned detailed_flag = 0x80;
+
 /// Writes the count, the value scale and the times.
 template <class Entry>
 void put_head(bytes& out, std::span<const Entry> entries, unsigned scale) {
@@ -105,9 +113,11 @@ void put_head(bytes& out, std::span<const Entry> entries, unsigned scale) {
 }
 
 /// Empty if the block is malformed.
-column take_head(storage::decoder& in, unsigned& scale) {
+column take_head(storage::decoder& in, unsigned& scale, bool& detailed) {
   const auto count = in.varint();
-  const unsigned format = in.fixed<std::uint8_t>();
+  unsigned format = in.fixed<std::uint8_t>();
+  detailed = format >= detailed_flag;
+  format %= detailed_flag;
   scale = format % 16;
   if (!in.ok || count == 0 || count > in.rest.size() * group_size || format / 16 >= time_units.size()) return {};
   auto times = take_differences(in, count);
@@ -133,9 +143,49 @@ column to_integers(std::span<const Entry> entries, std::initializer_list<double 
   return integers;
 }
 
+void put_details(bytes& out, std::span<const sample> samples) {
+  std::uint32_t unit_ns = ns_per_ms;
+  for (const auto& point : samples) unit_ns = std::gcd(unit_ns, point.extra_ns);
+  std::map<bytes_view, std::int64_t> known{{{}, 0}};
+  bytes distinct;
+  column nanoseconds, indexes;
+  for (const auto& point : samples) {
+    nanoseconds.push_back(point.extra_ns / unit_ns);
+    const auto [entry, is_new] = known.try_emplace(point.exact, std::ssize(known));
+    if (is_new) storage::put_prefixed(distinct, point.exact);
+    indexes.push_back(entry->second);
+  }
+  storage::put_varint(out, unit_ns);
+  put_column(out, nanoseconds);
+  storage::put_prefixed(out, distinct);
+  put_column(out, indexes);
+}
+
+bool take_details(storage::decoder& in, std::span<sample> samples) {
+  column nanoseconds(samples.size()), indexes(samples.size());
+  const auto unit_ns = in.varint();
+  take_column(in, nanoseconds);
+  std::vector<bytes_view> distinct(1);
+  for (storage::decoder list(in.prefixed()); in.ok && !list.rest.empty(); in.ok = list.ok)
+    distinct.push_back(list.prefixed());
+  take_column(in, indexes);
+  for (std::size_t i = 0; i < samples.size(); ++i) {
+    const auto extra_ns = unit_ns * static_cast<std::uint64_t>(nanoseconds[i]);
+    if (extra_ns >= ns_per_ms || indexes[i] < 0 || indexes[i] >= std::ssize(distinct)) return false;
+    samples[i].extra_ns = static_cast<std::uint32_t>(extra_ns);
+    samples[i].exact = distinct[static_cast<std::size_t>(indexes[i])];
+  }
+  return true;
+}
+
+bool is_earlier(const bucket& a, const bucket& b) { return a.at_ms < b.at_ms; }
+bool is_earlier(const sample& a, const sample& b) {
+  return a.at_ms < b.at_ms || (a.at_ms == b.at_ms && a.extra_ns < b.extra_ns);
+}
+
 template <class Entry>
 void sort_by_time(std::vector<Entry>& entries) {
-  const auto earlier = [](const Entry& a, const Entry& b) { return a.at_ms < b.at_ms; };
+  const auto earlier = [](const Entry& a, const Entry& b) { return is_earlier(a, b); };
   if (!std::is_sorted(entries.begin(), entries.end(), earlier))
     std::stable_sort(entries.begin(), entries.end(), earlier);
 }
@@ -146,18 +196,23 @@ bytes encode_block(std::span<const sample> samples) {
   unsigned scale = 0;
   auto values = to_integers(samples, {&sample::value}, scale);
   bytes out;
-  put_head(out, samples, scale);
+  const bool detailed =
+      std::ranges::any_of(samples, [](const sample& point) { return point.extra_ns > 0 || !point.exact.empty(); });
+  put_head(out, samples, scale + (detailed ? detailed_flag : 0));
   put_differences(out, std::move(values));
+  if (detailed) put_details(out, samples);
   return out;
 }
 
 bool decode_block(bytes_view block, std::vector<sample>& into) {
   storage::decoder in(block);
   unsigned scale = 0;
-  const auto times = take_head(in, scale);
+  bool detailed = false;
+  const auto times = take_head(in, scale, detailed);
   if (times.empty()) return false;
   const auto values = take_differences(in, times.size());
   for (std::size_t i = 0; i < times.size(); ++i) into.push_back({times[i], from_integer(values[i], scale)});
+  if (detailed && !take_details(in, std::span(into).last(times.size()))) return false;
   return in.ok && in.rest.empty();
 }
 
@@ -184,8 +239,9 @@ bytes encode_block(std::span<const bucket> buckets) {
 bool decode_block(bytes_view block, std::vector<bucket>& into) {
   storage::decoder in(block);
   unsigned scale = 0;
-  const auto times = take_head(in, scale);
-  if (times.empty()) return false;
+  bool detailed = false;
+  const auto times = take_head(in, scale, detailed);
+  if (times.empty() || detailed) return false;
   const auto minima = take_differences(in, times.size());
   column counts(times.size()), maxima(times.size()), sums(times.size());
   for (auto* entries : {&counts, &maxima, &sums}) take_column(in, *entries);
@@ -200,9 +256,22 @@ bool decode_block(bytes_view block, std::vector<bucket>& into) {
 
 void normalize(std::vector<sample>& samples) {
   sort_by_time(samples);
-  samples.erase(
-      std::unique(samples.begin(), samples.end(), [](const sample& a, const sample& b) { return a.at_ms == b.at_ms; }),
-      samples.end());
+  std::size_t kept = 0;
+  for (std::size_t i = 0; i < samples.size(); ++i) {
+    const bool is_repeated = kept > 0 && !is_earlier(samples[kept - 1], samples[i]);
+    if (is_repeated && (!samples[i].replaces || mutated("correction-ignored"))) continue;
+    if (!is_repeated) ++kept;
+    if (kept - 1 != i) samples[kept - 1] = std::move(samples[i]);
+  }
+  samples.resize(kept);
+}
+
+std::vector<bucket> buckets_of(std::span<const sample> samples) {
+  std::vector<bucket> buckets;
+  buckets.reserve(samples.size());
+  for (const auto& point : samples)
+    if (has_number(point.exact)) buckets.push_back(bucket_of(point));
+  return buckets;
 }
 
 void normalize(std::vector<bucket>& buckets) {

@@ -8,12 +8,10 @@
 
 #include <algorithm>
 #include <bitvelocity/toolkit/rules.hpp>
-#include <map>
-#include <set>
 #include <tuple>
 
 #include "actors/devices/telemetry/contracts/batch.hpp"
-#include "actors/devices/telemetry/contracts/settings.hpp"
+#include "actors/devices/telemetry/rules/admission.hpp"
 #include "actors/devices/telemetry/rules/seal.hpp"
 #include "actors/telemetry_aggregates.hpp"
 
@@ -26,23 +24,10 @@ using decision = result<std::vector<event>>;
 constexpr std::uint64_t seal_points = std::uint64_t{1} << 18, seal_bytes = std::uint64_t{4} << 20;
 /// With this many times as much, batches are rejected until it has.
 constexpr std::uint64_t open_seals_max = 4;
-constexpr std::uint32_t series_max = 16'384;
 constexpr std::size_t rejection_counts_max = 4096;
 
 bool has_open(const state& current, std::uint64_t seals) {
   return current.open_points >= seals * seal_points || current.open_bytes >= seals * seal_bytes;
-}
-
-/// Where `key` is or belongs in a list that is sorted by `member`.
-auto position_of(auto& list, auto member, std::string_view key) {
-  return std::lower_bound(list.begin(), list.end(), key,
-                          [&](const auto& entry, std::string_view wanted) { return entry.*member < wanted; });
-}
-
-/// Null if the sorted list has no such entry.
-auto* find_sorted(auto& list, auto member, std::string_view key) {
-  const auto found = position_of(list, member, key);
-  return found != list.end() && (*found).*member == key ? &*found : nullptr;
 }
 
 auto position_of_count(auto& counts, const rejected_points& count) {
@@ -52,57 +37,6 @@ auto position_of_count(auto& counts, const rejected_points& count) {
 
 bool same_reason(const rejected_points& a, const rejected_points& b) {
   return a.device == b.device && a.code == b.code;
-}
-
-/// Numbers the new series of a batch, as far as the limits allow.
-class series_planner {
- public:
-  series_planner(const state& current, std::uint32_t per_device_max)
-      : current_(current), per_device_max_(per_device_max) {}
-
-  void see(const series_of_device* known, std::string_view device, std::string_view name) {
-    if (known && find_sorted(known->series, &open_series::name, name)) return;
-    auto& fresh = fresh_[device];
-    if (fresh.contains(name)) return;
-    if ((known ? known->series.size() : 0) + fresh.size() < per_device_max_ &&
-        current_.series_count + added.size() < series_max) {
-      fresh.insert(name);
-      added.push_back({std::string(device), std::string(name),
-                       current_.last_number + static_cast<std::uint32_t>(added.size()) + 1});
-    } else if (const auto [limited, first] = admitted.limited.try_emplace(std::string(device)); first) {
-      for (const auto one : fresh) limited->second.emplace(one);
-      if (known)
-        for (const auto& one : known->series) limited->second.insert(one.name);
-    }
-  }
-
-  std::vector<numbered_series> added;
-  admission admitted;
-
- private:
-  const state& current_;
-  const std::uint32_t per_device_max_;
-  std::map<std::string_view, std::set<std::string_view>> fresh_;
-};
-
-result<std::vector<numbered_series>> admit(const state& current, bytes_view batch, const runtime::context& ctx) {
-  series_planner planner(current,
-                         settings_from(ctx.known.find(runtime::settings_name, settings_row)).series_per_device_max);
-  bool too_old = false;
-  std::vector<std::size_t> seen_in;  // by name index: the last section that had the series
-  batch_reader in(batch);
-  for (std::size_t section = 1; in.next_section(); ++section) {
-    const auto* const known = find_sorted(current.devices, &series_of_device::id, in.device());
-    seen_in.resize(std::max(seen_in.size(), in.name_count()));
-    for (batch_point point; in.next(point);) {
-      too_old = too_old || point.at_ms < current.horizons.points_ms;
-      if (std::exchange(seen_in[point.name_index], section) != section) planner.see(known, in.device(), point.series);
-    }
-  }
-  if (!in.ok()) return malformed("batch_invalid", "the batch of points cannot be decoded");
-  if (!too_old && planner.admitted.limited.empty()) return std::move(planner.added);
-  planner.admitted.oldest_ms = current.horizons.points_ms;
-  return malformed("points_not_admitted", "some points exceed a series limit or are too old", planner.admitted.text());
 }
 
 /// The totals after adding `counts`. A new reason is not counted once the partition has `rejection_counts_max`.
@@ -131,11 +65,19 @@ decision on(const state& current, const append& cmd, const runtime::context& ctx
   if (ctx.version == 0) BV_TRY(common::require_no_nodes_of_0_2(ctx));
   if (has_open(current, open_seals_max))
     return failure({error_kind::overloaded, "overloaded", "the series store is catching up; retry shortly", {}, 100});
-  BV_ASSIGN(auto added, admit(current, cmd.batch, ctx));
+  BV_ASSIGN(auto added, admit(current, cmd, ctx));
   std::vector<event> events;
-  events.emplace_back(appended{cmd.batch, added, new_totals(current, cmd.rejections, ctx.now)});
-  if (!added.empty()) events.emplace_back(series_added{std::move(added)});
+  events.emplace_back(
+      appended{cmd.batch, added.series, new_totals(current, cmd.rejections, ctx.now), added.total_bytes});
+  if (!added.series.empty()) events.emplace_back(series_added{std::move(added.series)});
   return events;
+}
+
+decision on(const state& current, const append_detailed& cmd, const runtime::context& ctx) {
+  BV_TRY(common::require_no_nodes_of_0_2(ctx));
+  if (!common::require_feature_level(ctx, runtime::level_after_0_3))
+    return malformed("details_unsupported", "a member of the cluster cannot read the details of points");
+  return on(current, cmd.append, ctx);
 }
 
 std::optional<timestamp> next_expiry(const state& current) {
@@ -167,6 +109,25 @@ decision on(const state& current, const forget& cmd, const runtime::context& ctx
   return events;
 }
 
+decision on(const state& current, const delete_range& cmd, const runtime::context& ctx) {
+  BV_TRY(common::require_feature_level(ctx, runtime::level_after_0_3));
+  const auto* const series = find_series(current, cmd.device, cmd.series);
+  if (!series) return unknown("series_unknown", "the device " + cmd.device + " has no such series");
+  const auto within_limits = [](timestamp time) {
+    return std::clamp<std::int64_t>(time.ns, 0, from_ms(time_ms_max).ns);
+  };
+  const exact_range range{within_limits(cmd.from), within_limits(cmd.until)};
+  if (range.from_ns >= range.until_ns) return {};
+  const auto complete_from = from_ms(complete_from_ms(current, ctx));
+  for (const auto end_ns : {range.from_ns, range.until_ns})
+    if (end_ns < complete_from.ns && end_ns % (hour_ms * ns_per_ms) != 0)
+      return malformed("range_not_aligned", "before " + to_rfc3339(complete_from) +
+                                                " only roll-ups remain, so from and until must be whole hours in UTC");
+  BV_ASSIGN(auto events, seal_events(current, ctx, range_deletion{series->number, range}));
+  events.emplace_back(range_deleted{cmd.device, cmd.series, {range.from_ns}, {range.until_ns}});
+  return events;
+}
+
 void set_totals(state& current, const std::vector<rejected_points>& totals) {
   for (const auto& total : totals) {
     auto at = position_of_count(current.rejections, total);
@@ -187,6 +148,7 @@ void add_series(state& current, const numbered_series& series) {
 
 void apply(state& current, const appended& evt) {
   for (const auto& series : evt.added) add_series(current, series);
+  if (!evt.added.empty()) current.series_bytes = evt.series_bytes;
   set_totals(current, evt.rejections);
   for (const auto& total : evt.rejections)
     if (current.rejected_since_seal == timestamp{} || total.last_at < current.rejected_since_seal)
@@ -196,6 +158,7 @@ void apply(state& current, const appended& evt) {
     auto* const device = find_sorted(current.devices, &series_of_device::id, in.device());
     for (batch_point point; device && in.next(point); ++current.open_points)
       if (auto* const series = find_sorted(device->series, &open_series::name, point.series)) {
+        series->open_until_ns = std::max(open_until_ns(*series), point.at_ns() + 1);
         storage::put_varint(series->points, zigzag(point.at_ms - std::exchange(series->last_ms, point.at_ms)));
         series->points.append(point.encoded_value);
       }
@@ -209,7 +172,7 @@ void apply(state& current, const hours_sealed& evt) {
         series.sealed_until_ms = std::max(series.sealed_until_ms, point.at_ms + 1);
       current.sealed_until_ms = std::max(current.sealed_until_ms, series.sealed_until_ms);
       bytes().swap(series.points);
-      series.last_ms = 0;
+      series.last_ms = series.open_until_ns = 0;
     }
   set_totals(current, evt.rejections);
   current.open_points = current.open_bytes = 0;
@@ -225,12 +188,14 @@ void apply(state& current, const series_removed& evt) {
       current.series_count -= static_cast<std::uint32_t>(
           std::erase_if(device->series, [&](const open_series& series) { return series.number == removed.number; }));
   std::erase_if(current.devices, [](const series_of_device& device) { return device.series.empty(); });
+  current.series_bytes = 0;
 }
 
-// These are for the read model only.
+// These are for the read model and other readers only.
 void apply(state&, const points_sealed&) {}
 void apply(state&, const minutes_sealed&) {}
 void apply(state&, const series_added&) {}
+void apply(state&, const range_deleted&) {}
 
 }  // namespace
 

@@ -1,7 +1,5 @@
 #include "actors/devices/telemetry/rules/rows.hpp"
 
-#include <algorithm>
-
 namespace bv::telemetry {
 namespace {
 
@@ -53,29 +51,5 @@ bytes row_keys::rejection(std::string_view device, std::string_view code) const 
   return ('r' + prefix_).append(device).append("/").append(code);
 }
 bytes row_keys::partition() const { return 'z' + prefix_; }
-
-result<void> remove_sealed(std::vector<sample>& samples, const row_keys& keys, std::uint32_t series,
-                           std::int64_t sealed_until_ms, const row_finder& find) {
-  std::vector<sample> sealed;
-  for (const auto& kind : point_tiers) {
-    std::int64_t window_end_ms = 0;
-    for (const auto& point : samples) {
-      if (point.at_ms >= sealed_until_ms) break;
-      if (point.at_ms < window_end_ms) continue;
-      const auto window = point.at_ms / kind.window_ms;
-      window_end_ms = (window + 1) * kind.window_ms;
-      BV_ASSIGN(const auto row, find(keys.blocks(kind, series, window)));
-      if (row) BV_TRY(decode_row(*row, sealed));
-    }
-  }
-  if (sealed.empty()) return {};
-  normalize(sealed);
-  auto next = sealed.begin();
-  std::erase_if(samples, [&](const sample& point) {
-    while (next != sealed.end() && next->at_ms < point.at_ms) ++next;
-    return next != sealed.end() && next->at_ms == point.at_ms;
-  });
-  return {};
-}
 
 }  // namespace bv::telemetry

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <array>
 #include <functional>
 #include <optional>
@@ -29,13 +30,14 @@ struct tier {
   std::size_t index;
   std::int64_t window_ms;  ///< the time that one row covers
   std::int64_t partition::horizons::*horizon_ms;
+  std::int64_t entry_ms = 0;  ///< the time that one roll-up covers; 0 for points
 };
 
 inline constexpr tier dense_tier{'p', 0, hour_ms, &partition::horizons::points_ms};
 /// Points that are so few per minute that they take less space than their minute roll-ups. They replace those.
 inline constexpr tier sparse_tier{'s', 1, 6 * hour_ms, &partition::horizons::minutes_ms};
-inline constexpr tier minute_tier{'m', 2, 6 * hour_ms, &partition::horizons::minutes_ms};
-inline constexpr tier hour_tier{'h', 3, 4 * day_ms, &partition::horizons::hours_ms};
+inline constexpr tier minute_tier{'m', 2, 6 * hour_ms, &partition::horizons::minutes_ms, minute_ms};
+inline constexpr tier hour_tier{'h', 3, 4 * day_ms, &partition::horizons::hours_ms, hour_ms};
 inline constexpr std::array all_tiers{dense_tier, sparse_tier, minute_tier, hour_tier};
 inline constexpr std::array point_tiers{dense_tier, sparse_tier};
 
@@ -70,20 +72,23 @@ class row_keys {
   bytes prefix_;
 };
 
-/// Appends the entries of a row, which is a sequence of blocks with their sizes. Error `series_corrupt`.
+/// Visits the entries of each block of a row, which is a sequence of blocks with their sizes. A row can hold millions of
+/// points, but a block only those of one seal. Error `series_corrupt`.
 template <class Entry>
-result<void> decode_row(bytes_view row, std::vector<Entry>& into) {
-  for (storage::decoder in(row); !in.rest.empty();)
-    if (!decode_block(in.prefixed(), into))
+result<void> for_each_block(bytes_view row, const std::function<void(std::vector<Entry>&)>& visit) {
+  std::vector<Entry> entries;
+  for (storage::decoder in(row); !in.rest.empty(); entries.clear()) {
+    if (!decode_block(in.prefixed(), entries))
       return failure(error_kind::internal, "series_corrupt", "a stored block of a series cannot be decoded");
+    visit(entries);
+  }
   return {};
 }
 
-using row_finder = std::function<result<std::optional<bytes>>(bytes_view key)>;
-
-/// Removes the samples whose times the series already has in a sealed block. They must be normalized. Only those before
-/// `sealed_until_ms` are looked up.
-result<void> remove_sealed(std::vector<sample>& samples, const row_keys& keys, std::uint32_t series,
-                           std::int64_t sealed_until_ms, const row_finder& find);
+/// Appends all entries of a row.
+template <class Entry>
+result<void> decode_row(bytes_view row, std::vector<Entry>& into) {
+  return for_each_block<Entry>(row, [&](auto& entries) { std::ranges::move(entries, std::back_inserter(into)); });
+}
 
 }  // namespace bv::telemetry

@@ -1,5 +1,6 @@
 // A seal stores only points that no earlier seal has stored. Blocks are therefore disjoint, and the roll-ups of a seal
-// are parts that add up. A late point adds one part to its minute and its hour, and nothing is recomputed.
+// are parts that add up. A late point adds one part to its minute and its hour, and nothing is recomputed. Only a
+// correction or a deletion erases what earlier seals have stored (changes.hpp).
 #include "actors/devices/telemetry/rules/seal.hpp"
 
 #include <algorithm>
@@ -16,6 +17,7 @@ constexpr std::size_t sparse_points_per_minute_max = 12;
 
 template <class Entry>
 void add_block(bytes& blocks, std::uint32_t series, const std::vector<Entry>& entries) {
+  if (entries.empty()) return;
   storage::put_varint(blocks, series);
   storage::put_prefixed(blocks, encode_block(entries));
 }
@@ -39,21 +41,24 @@ std::vector<partition::rejected_points> changed_rejections(const partition::stat
   return changed;
 }
 
-/// The open points of a series that are not sealed yet, sorted.
-result<std::vector<sample>> new_points_of(const partition::state& current, const partition::open_series& series,
-                                          std::int64_t comparable_from_ms, const runtime::context& ctx) {
+/// After a long outage, the log may have dropped the blocks before this time, and a rebuilt read model lacks them.
+std::int64_t comparable_from_ms(const store_settings& chosen, timestamp now) {
+  return ceil_to(std::max<std::int64_t>(0, to_ms(now - chosen.keep_points - log_margin + clock_lead_max)), hour_ms);
+}
+
+result<series_changes> changes_of(const partition::state& current, const partition::open_series& series,
+                                  std::optional<exact_range> deleted, std::int64_t comparable_ms,
+                                  const runtime::context& ctx) {
   auto points = open_points_of(series);
   normalize(points);
-  if (points.front().at_ms >= series.sealed_until_ms || mutated("repeated-point-sealed-again")) return points;
+  if (!deleted && (points.front().at_ms >= series.sealed_until_ms || mutated("repeated-point-sealed-again")))
+    return series_changes{.added = std::move(points)};
   const row_keys keys(ctx.self);
-  const auto find = [&](bytes_view key) { return ctx.known.find(read_model_name, key); };
-  if (partition_row::from(find(keys.partition())).seals != current.seals)
+  if (partition_row::from(ctx.known.find(read_model_name, keys.partition())).seals != current.seals)
     return failure({error_kind::overloaded, "overloaded", "the series store is catching up; retry shortly", {}, 100});
-  // After a long outage, a late point may have expired together with the block that it would be compared with.
-  std::erase_if(
-      points, [&](const sample& point) { return point.at_ms < std::min(comparable_from_ms, series.sealed_until_ms); });
-  BV_TRY(remove_sealed(points, keys, series.number, series.sealed_until_ms, find));
-  return points;
+  std::erase_if(points,
+                [&](const sample& point) { return point.at_ms < std::min(comparable_ms, series.sealed_until_ms); });
+  return plan_changes(std::move(points), deleted, sealed_part_of(series, keys, ctx));
 }
 
 }  // namespace
@@ -63,29 +68,49 @@ std::vector<sample> open_points_of(const partition::open_series& series) {
   std::int64_t at_ms = 0;
   for (storage::decoder in(series.points); in.ok && !in.rest.empty();) {
     at_ms += unzigzag(in.varint());
-    points.push_back({at_ms, take_value(in)});
+    point_details details;
+    const auto value = take_value(in, details);
+    points.push_back(sample_of(at_ms, value, details));
   }
   return points;
 }
 
-result<std::vector<partition::event>> seal_events(const partition::state& current, const runtime::context& ctx) {
+sealed_series sealed_part_of(const partition::open_series& series, const row_keys& keys, const runtime::context& ctx) {
+  return {keys, series.number, series.sealed_until_ms,
+          [&ctx](bytes_view key) { return ctx.known.find(read_model_name, key); }};
+}
+
+std::int64_t complete_from_ms(const partition::state& current, const runtime::context& ctx) {
   const auto chosen = settings_from(ctx.known.find(runtime::settings_name, settings_row));
-  const auto comparable_from_ms = to_ms(ctx.now - chosen.keep_points - log_margin + clock_lead_max);
+  return std::max(current.horizons.points_ms, comparable_from_ms(chosen, ctx.now));
+}
+
+result<std::vector<partition::event>> seal_events(const partition::state& current, const runtime::context& ctx,
+                                                  std::optional<range_deletion> deletion) {
+  const auto chosen = settings_from(ctx.known.find(runtime::settings_name, settings_row));
+  const auto comparable_ms = comparable_from_ms(chosen, ctx.now);
   partition::points_sealed dense;
   partition::minutes_sealed minutes;
   partition::hours_sealed hours{.hours = {},
                                 .number = current.seals + 1,
                                 .at = ctx.now,
                                 .horizons = next_horizons(current.horizons, chosen, ctx.now),
-                                .rejections = changed_rejections(current, ctx.now - chosen.keep_points)};
+                                .rejections = changed_rejections(current, ctx.now - chosen.keep_points),
+                                .erased = {}};
   for (const auto& device : current.devices)
     for (const auto& series : device.series) {
-      if (series.points.empty()) continue;
-      BV_ASSIGN(const auto points, new_points_of(current, series, comparable_from_ms, ctx));
-      if (points.empty()) continue;
-      std::vector<bucket> buckets(points.size());
-      std::ranges::transform(points, buckets.begin(), bucket_of);
-      buckets = roll_up(std::move(buckets), minute_ms);
+      const auto deleted =
+          deletion && deletion->series == series.number ? std::optional(deletion->range) : std::nullopt;
+      if (series.points.empty() && !deleted) continue;
+      BV_ASSIGN(const auto changes, changes_of(current, series, deleted, comparable_ms, ctx));
+      if (!changes.erased.ranges.empty()) {
+        storage::put_varint(hours.erased, series.number);
+        storage::put_prefixed(hours.erased, changes.erased.encoded());
+        add_block(minutes.minutes, series.number, changes.minutes);
+        add_block(hours.hours, series.number, changes.hours);
+      }
+      const auto& points = changes.added;
+      auto buckets = roll_up(buckets_of(points), minute_ms);
       if (points.size() <= sparse_points_per_minute_max * buckets.size()) {
         add_block(minutes.sparse_points, series.number, points);
       } else {
@@ -96,7 +121,7 @@ result<std::vector<partition::event>> seal_events(const partition::state& curren
     }
   std::vector<partition::event> events;
   if (!dense.points.empty()) events.emplace_back(std::move(dense));
-  if (!hours.hours.empty()) events.emplace_back(std::move(minutes));
+  if (!minutes.minutes.empty() || !minutes.sparse_points.empty()) events.emplace_back(std::move(minutes));
   events.emplace_back(std::move(hours));
   return events;
 }

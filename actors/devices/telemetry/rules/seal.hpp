@@ -2,10 +2,11 @@
 
 #include <bitvelocity/aggregate.hpp>
 #include <chrono>
+#include <optional>
 #include <vector>
 
 #include "actors/devices/telemetry/contracts/partition.hpp"
-#include "actors/devices/telemetry/rules/blocks.hpp"
+#include "actors/devices/telemetry/rules/changes.hpp"
 
 namespace bv::telemetry {
 
@@ -18,8 +19,20 @@ inline constexpr duration log_margin = 2 * expiry_interval;
 /// In order of arrival.
 std::vector<sample> open_points_of(const partition::open_series& series);
 
-/// The events that replace the open points by blocks and roll-ups. Error `overloaded` if there are late points and the
-/// read model, which knows whether they are repeated, has not applied the previous seal yet.
-result<std::vector<partition::event>> seal_events(const partition::state& current, const runtime::context& ctx);
+/// The sealed points of a series, as the read model has them now. The arguments must outlive the result.
+sealed_series sealed_part_of(const partition::open_series& series, const row_keys& keys, const runtime::context& ctx);
+
+/// The start of the first hour whose points are all still stored.
+std::int64_t complete_from_ms(const partition::state& current, const runtime::context& ctx);
+
+struct range_deletion {
+  std::uint32_t series = 0;
+  exact_range range;
+};
+
+/// The events that replace the open points by blocks and roll-ups. Error `overloaded` if they depend on sealed points
+/// and the read model, which has those, has not applied the previous seal yet.
+result<std::vector<partition::event>> seal_events(const partition::state& current, const runtime::context& ctx,
+                                                  std::optional<range_deletion> deletion = {});
 
 }  // namespace bv::telemetry

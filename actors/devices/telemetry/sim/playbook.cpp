@@ -1,13 +1,15 @@
 // `[[sensor]]` in a scenario adds a device that writes through the production write queue. At the end, every node
 // rebuilds its read models from what retention has left, and must return each acknowledged point once.
+// A sensor also corrects points and deletes ranges. A request that failed may take effect at any later time.
 #include <algorithm>
 #include <bitvelocity/simulation/checker.hpp>
 #include <bitvelocity/simulation/playbook.hpp>
 #include <bitvelocity/simulation/workload.hpp>
 #include <bitvelocity/toolkit/rules.hpp>
+#include <limits>
 #include <map>
-#include <set>
 
+#include "actors/devices/telemetry/contracts/partition.hpp"
 #include "actors/devices/telemetry/contracts/series.hpp"
 #include "actors/devices/telemetry/contracts/write_queue.hpp"
 #include "actors/devices/telemetry/sim/mutants.hpp"
@@ -46,7 +48,34 @@ class node_writer final : public runtime::gateway {
   const std::uint64_t life_;
 };
 
-double value_at(std::int64_t at_ms) { return static_cast<double>(at_ms % 997); }
+/// The requests that concern one time of a series, with the steps of the workload at which they began and ended.
+struct point_history {
+  struct request {
+    std::optional<double> value;  ///< empty for a deletion
+    bool replaces = false;
+    std::uint64_t began = 0;
+    std::shared_ptr<const std::uint64_t> ended;  ///< `never` unless it has succeeded
+  };
+  static constexpr auto never = std::numeric_limits<std::uint64_t>::max();
+
+  /// Whether some order of the requests that agrees with their steps may leave this value, or no point.
+  [[nodiscard]] bool allows(std::optional<double> found) const {
+    const auto is_overruled = [&](const request& earlier) {
+      return std::ranges::any_of(requests, [&](const request& later) {
+        return *earlier.ended < later.began && *later.ended != never &&
+               (later.replaces || !later.value || !earlier.value);
+      });
+    };
+    const auto is_acknowledged_write = [](const request& one) { return one.value && *one.ended != never; };
+    return (!found && std::ranges::none_of(requests, is_acknowledged_write)) ||
+           std::ranges::any_of(requests, [&](const request& one) { return one.value == found && !is_overruled(one); });
+  }
+
+  std::vector<request> requests;
+};
+
+/// Every third millisecond has its point at a nanosecond within it.
+std::int64_t exact_time_ns(std::int64_t at_ms) { return from_ms(at_ms).ns + (at_ms % 3 == 0 ? at_ms % 1009 : 0); }
 
 class sensors final : public sim::workload {
  public:
@@ -63,7 +92,9 @@ class sensors final : public sim::workload {
  private:
   struct device_history {
     std::vector<std::int64_t> sent;
-    std::set<std::int64_t> acknowledged;
+    std::map<std::int64_t, point_history> points;  ///< by time in nanoseconds
+    std::vector<std::pair<std::pair<timestamp, timestamp>, point_history::request>> deletions;
+    bool has_series = false;
   };
 
   /// How far back a late point may be.
@@ -85,20 +116,48 @@ class sensors final : public sim::workload {
   void write(const std::string& device, device_history& history, sim::sim_node& node) {
     const auto times = draw_times(history);
     history.sent.insert(history.sent.end(), times.begin(), times.end());
+    const auto ended = std::make_shared<std::uint64_t>(point_history::never);
+    const auto began = ++step_;
+    const bool replaces = random_.below(3) == 0;
     point_set points;
-    for (const auto at_ms : times) points.add(partition_of(device), device, series_of_sensor, at_ms, value_at(at_ms));
-    const auto& writer = writers_.try_emplace({node.number(), node.life()}, node).first->second;
-    writer.queue.write(entity_key::default_tenant, std::move(points),
-                       [&history, times](const result<write_outcome>& outcome) {
-                         if (outcome) history.acknowledged.insert(times.begin(), times.end());
-                       });
+    for (const auto at_ms : times) {
+      const auto at_ns = exact_time_ns(at_ms);
+      const auto value = static_cast<double>((static_cast<std::uint64_t>(at_ms) + (replaces ? began : 0)) % 997);
+      history.points[at_ns].requests.push_back({value, replaces, began, ended});
+      points.add(partition_of(device), device, series_of_sensor, at_ms, value,
+                 {.extra_ns = static_cast<std::uint32_t>(at_ns % ns_per_ms), .replaces = replaces});
+    }
+    writer_of(node).queue.write(entity_key::default_tenant, std::move(points),
+                                [this, &history, ended](const result<write_outcome>& outcome) {
+                                  if (outcome) *ended = ++step_;
+                                  history.has_series = history.has_series || outcome;
+                                });
+  }
+
+  void delete_range(const std::string& device, device_history& history, sim::sim_node& node) {
+    const auto until = env_.in.time().now() - std::chrono::milliseconds{random_.below(2000)};
+    const auto from = until - std::chrono::milliseconds{1 + random_.below(random_.below(8) == 0 ? late_ms_max : 1000)};
+    const auto ended = std::make_shared<std::uint64_t>(point_history::never);
+    history.deletions.push_back({{from, until}, {std::nullopt, false, ++step_, ended}});
+    runtime::command_request request;
+    request.entity = partition_key(entity_key::default_tenant, partition_of(device));
+    request.command = partition::contract::encode(
+        partition::command(partition::delete_range{device, std::string(series_of_sensor), from, until}));
+    request.from.source = runtime::origin::node;
+    writer_of(node).ask(std::move(request), [this, ended](const result<runtime::receipt>& outcome) {
+      if (outcome) *ended = ++step_;
+    });
+  }
+
+  node_writer& writer_of(sim::sim_node& node) {
+    return writers_.try_emplace({node.number(), node.life()}, node).first->second;
   }
 
   void send() {
     auto& nodes = env_.in.nodes();
     for (auto& [device, history] : devices_)
       if (auto& node = *nodes[random_.below(nodes.size())]; node.serving() && random_.below(2) == 0)
-        write(device, history, node);
+        random_.below(30) == 0 ? delete_range(device, history, node) : write(device, history, node);
     if (to_ms(env_.in.time().now()) < began_ms_ + to_ms(env_.what.time.chaos))
       return env_.in.time().after(std::chrono::milliseconds{1 + random_.below(random_.below(2) == 0 ? 10 : 500)},
                                   [this] { send(); });
@@ -154,23 +213,27 @@ class sensors final : public sim::workload {
   [[nodiscard]] result<void> check(const sim::sim_node& node, const std::string& device,
                                    const device_history& history) {
     const auto violation = [](std::string what) { return failure(error_kind::internal, "internal", std::move(what)); };
-    if (history.acknowledged.empty()) return {};
+    if (!history.has_series) return {};
     const auto from = from_ms(floor_to(began_ms_ - late_ms_max, hour_ms)),
                until = from_ms(ceil_to(checked_at_ms_, hour_ms));
     const std::string name(series_of_sensor);
     BV_ASSIGN(const auto points,
               query<series::series_points>(node, series::read_series_points{device, name, from, until, 100'000}));
-    const std::set sent(history.sent.begin(), history.sent.end());
-    auto missing = history.acknowledged;
+    std::map<std::int64_t, double> found;
     double sum = 0;
     for (const auto& point : points.items) {
-      if (!sent.contains(to_ms(point.at)) || point.value != value_at(to_ms(point.at)))
+      if (!history.points.contains(point.at.ns))
         return violation("the point at " + to_rfc3339(point.at) + " was never sent");
-      missing.erase(to_ms(point.at));
-      sum += point.value;
+      sum += found[point.at.ns] = point.value;
     }
-    if (!missing.empty())
-      return violation("the acknowledged point at " + to_rfc3339(from_ms(*missing.begin())) + " is missing");
+    for (auto [at_ns, point] : history.points) {
+      for (const auto& [range, deletion] : history.deletions)
+        if (range.first.ns <= at_ns && at_ns < range.second.ns) point.requests.push_back(deletion);
+      if (const auto value = found.contains(at_ns) ? std::optional(found.at(at_ns)) : std::nullopt;
+          !point.allows(value))
+        return violation("the point at " + to_rfc3339({at_ns}) +
+                         (value ? " has a value that was corrected or deleted" : " was acknowledged and is missing"));
+    }
     for (const char* step : {"1m", "1h"}) {
       BV_ASSIGN(const auto chart, query<series::series_buckets>(
                                       node, series::read_series_buckets{device, name, from, until, step, 1, {}}));
@@ -190,6 +253,7 @@ class sensors final : public sim::workload {
   std::map<std::pair<std::uint16_t, std::uint64_t>, node_writer> writers_;  ///< by node and process
   std::map<std::string, std::optional<result<bytes>>> responses_;           ///< of the current check, by node and query
   std::int64_t began_ms_ = 0, checked_at_ms_ = 0;
+  std::uint64_t step_ = 0;  ///< counts the beginnings and ends of requests
   bool done_ = false;
 };
 
@@ -203,7 +267,9 @@ std::shared_ptr<const sim::playbook> playbook() {
     return sim::props_called(env.what, "sensor").empty() ? nullptr : std::make_unique<sensors>(env);
   };
   book->invariants = {
-      {{points_invariant, "Every node returns each acknowledged telemetry point, and its roll-ups count it once."},
+      {{points_invariant,
+        "Every node returns each acknowledged telemetry point, as corrected or deleted, and its roll-ups count it "
+        "once."},
        [](const sim::plan&) -> std::unique_ptr<sim::checker> { return std::make_unique<points_checker>(); }}};
   book->mutants = mutants;
   book->scenarios = scenarios();

@@ -29,13 +29,17 @@ std::vector<sample> random_samples(runtime::random_source& random) {
     one.value = kind == 0                            ? std::bit_cast<double>(random.next())
                 : kind == 1 && random.below(20) == 0 ? special[random.below(special.size())]
                                                      : decimal;
+    if (kind != 2) continue;
+    one.extra_ns = static_cast<std::uint32_t>(random.below(2) * random.below(ns_per_ms));
+    one.exact = bytes(random.below(3), static_cast<char>('a' + random.below(4)));
   }
   return samples;
 }
 
 bool same_bits(const std::vector<sample>& a, const std::vector<sample>& b) {
   return std::ranges::equal(a, b, [](const sample& x, const sample& y) {
-    return x.at_ms == y.at_ms && std::bit_cast<std::uint64_t>(x.value) == std::bit_cast<std::uint64_t>(y.value);
+    return x.at_ns() == y.at_ns() && x.exact == y.exact &&
+           std::bit_cast<std::uint64_t>(x.value) == std::bit_cast<std::uint64_t>(y.value);
   });
 }
 
@@ -62,7 +66,7 @@ TEST_CASE("blocks: points, roll-ups and batches come back bit for bit") {
     std::vector<std::string> names, decoded_names;
     for (const auto& one : samples) {
       const auto device = "d" + std::to_string(random.below(3)), series = "s" + std::to_string(random.below(40));
-      writer.add(device, series, one.at_ms, one.value);
+      writer.add(device, series, one.at_ms, one.value, {one.extra_ns, one.exact});
       names.push_back(device + series);
       if (random.below(100) == 0) batch += writer.finish();
     }
@@ -70,7 +74,7 @@ TEST_CASE("blocks: points, roll-ups and batches come back bit for bit") {
     decoded.clear();
     batch_reader in(batch);
     while (in.next_section())
-      for (batch_point point; in.next(point); decoded.push_back({point.at_ms, point.value}))
+      for (batch_point point; in.next(point); decoded.push_back(sample_of(point.at_ms, point.value, point.details)))
         decoded_names.push_back(std::string(in.device()).append(point.series));
     REQUIRE(in.ok());
     REQUIRE(same_bits(decoded, samples));

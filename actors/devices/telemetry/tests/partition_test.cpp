@@ -24,6 +24,7 @@ TEST_CASE(
     "partition: series beyond a device's limit are rejected with a reason, and deleting one makes room (influxdb 7151, "
     "24406)") {
   store_fixture store;
+  store.settings.series_per_device_max = 64;
   point_set points;
   for (int i = 0; i < 10'000; ++i) points.add(partition_of("d"), "d", "s" + std::to_string(i), store.now_ms, i);
   const auto outcome = store.write(std::move(points));
@@ -114,7 +115,7 @@ TEST_CASE("write queue: messages that arrive during a command share the next one
   std::size_t visited = 0;
   for (const auto& event : store.log)
     REQUIRE(for_each_point(event, {},
-                           [&](auto, auto, timestamp at, double) { CHECK(to_ms(at) == store.now_ms + visited++); }));
+                           [&](auto, const batch_point& point) { CHECK(point.at_ms == store.now_ms + visited++); }));
   CHECK(visited == 100);
 }
 
@@ -181,4 +182,17 @@ TEST_CASE("write queue: beyond its size limit, writes are rejected as overloaded
     store.queue.write("default", std::move(points), [&](const auto& outcome) { code = outcome.error().code; });
   }
   CHECK(code == "overloaded");
+}
+
+TEST_CASE("write queue: a leader that does not know details gets the batch without them") {
+  store_fixture store;
+  store.holds = true;
+  point_set points;
+  points.add(partition_of("d"), "d", "t", store.now_ms, 1, {.extra_ns = 5});
+  std::uint64_t accepted = 0;
+  store.queue.write("default", std::move(points), [&](const auto& outcome) { accepted = outcome.value().accepted; });
+  store.holds = false;
+  store.held.front().second(failure(error_kind::invalid, "unknown_member", "unknown"));
+  CHECK(accepted == 1);
+  CHECK(store.points(1, store.now_ms + 1) == std::vector<sample>{{store.now_ms, 1}});
 }

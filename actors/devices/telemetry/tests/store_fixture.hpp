@@ -10,14 +10,22 @@
 #include "actors/devices/telemetry/rules/rows.hpp"
 #include "actors/devices/telemetry/telemetry.hpp"
 #include "actors/telemetry_aggregates.hpp"
+#include "runtime/upgrading.hpp"
 #include "tests/runtime/common/read_model.hpp"
 
 namespace bv::telemetry {
 
 inline std::int64_t ms_at(std::string_view rfc3339) { return to_ms(parse_rfc3339(rfc3339).value()); }
 
+inline sample sample_from(const series::telemetry_point& point) {
+  return {to_ms(point.at), point.value, static_cast<std::uint32_t>(point.at.ns % ns_per_ms),
+          point.text      ? text_kind + *point.text
+          : point.integer ? integer_kind + *point.integer
+                          : ""};
+}
+
 /// The partitions, the read model and the queries, without a runtime. Commands are executed at once unless `holds`.
-class store_fixture final : public runtime::gateway, public runtime::facts {
+class store_fixture : public runtime::gateway, public runtime::facts {
  public:
   void ask(runtime::command_request request, runtime::receipt_handler answer) override {
     ++commands;
@@ -26,6 +34,7 @@ class store_fixture final : public runtime::gateway, public runtime::facts {
   }
   void view(runtime::view_request, runtime::view_handler) override { FAIL("the store reads no entity"); }
   std::optional<bytes> find(std::string_view projection, std::string_view key) const override {
+    if (key == runtime::feature_level_row) return feature_level;
     return projection == runtime::settings_name ? rows_of(settings).begin()->second : rows->get(key).value();
   }
 
@@ -61,7 +70,8 @@ class store_fixture final : public runtime::gateway, public runtime::facts {
   write_outcome write(const std::vector<sample>& samples, std::string_view series = "t",
                       std::string_view device = "d") {
     point_set points;
-    for (const auto& one : samples) points.add(partition_of(device), device, series, one.at_ms, one.value);
+    for (const auto& one : samples)
+      points.add(partition_of(device), device, series, one.at_ms, one.value, {one.extra_ns, one.exact, one.replaces});
     return write(std::move(points));
   }
   void seal(std::string_view device = "d") { REQUIRE(command(device, partition::seal{})); }
@@ -77,7 +87,7 @@ class store_fixture final : public runtime::gateway, public runtime::facts {
     const auto page = query<series::series_points>(
         series::read_series_points{"d", std::move(series), from_ms(from), from_ms(until), 100'000});
     std::vector<sample> found;
-    for (const auto& one : page.value().items) found.push_back({to_ms(one.at), one.value});
+    for (const auto& one : page.value().items) found.push_back(sample_from(one));
     return found;
   }
   std::vector<bucket> buckets(std::int64_t from, std::int64_t until, std::string step, std::string zone = "UTC") {
@@ -94,6 +104,7 @@ class store_fixture final : public runtime::gateway, public runtime::facts {
 
   std::int64_t now_ms = ms_at("2026-11-01T00:00:00Z");
   store_settings settings;
+  std::optional<bytes> feature_level;  ///< of the cluster
   bool holds = false, lags = false;
   std::size_t commands = 0;
   std::deque<std::pair<runtime::command_request, runtime::receipt_handler>> held;

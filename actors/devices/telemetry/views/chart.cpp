@@ -64,39 +64,38 @@ void widen_end(std::int64_t until_ms, time_range last_step, const partition::hor
     cut(last_roll_up, last_step.from_ms, 0, pieces);
 }
 
-bucket as_bucket(const sample& point) { return bucket_of(point); }
-bucket as_bucket(const bucket& roll_up) { return roll_up; }
-
 /// Adds the entries that lie in one of the pieces to `totals`, under the start of that piece's step.
-template <class Entry>
-void add_entries(const std::vector<Entry>& entries, const std::vector<piece>& pieces, std::vector<bucket>& totals) {
+void add_entries(const std::vector<bucket>& entries, const std::vector<piece>& pieces, std::vector<bucket>& totals) {
   std::vector<bucket> parts;
   auto current = pieces.end();
   for (const auto& entry : entries) {
     if (current == pieces.end() || !current->range.contains(entry.at_ms))
       current = std::ranges::upper_bound(pieces, entry.at_ms, {}, [](const piece& one) { return one.range.until_ms; });
     if (current == pieces.end() || !current->range.contains(entry.at_ms)) continue;
-    parts.emplace_back(as_bucket(entry)).at_ms = current->step_ms;
+    parts.emplace_back(entry).at_ms = current->step_ms;
   }
   normalize(parts);
   totals.insert(totals.end(), parts.begin(), parts.end());
 }
 
+void add_entries(const std::vector<sample>& points, const std::vector<piece>& pieces, std::vector<bucket>& totals) {
+  add_entries(buckets_of(points), pieces, totals);
+}
+
 /// Reads each row that some piece overlaps, once.
 template <class Entry>
 result<void> add_tier(const device_reader& reader, const series_name& series, const tier& kind,
-                      const std::vector<piece>& pieces, std::vector<bucket>& totals) {
-  std::vector<Entry> entries;
+                      const erased_times& erased, const std::vector<piece>& pieces, std::vector<bucket>& totals) {
+  const auto add_block = [&](std::vector<Entry>& entries) {
+    erased.remove_from(entries, kind);
+    add_entries(entries, pieces, totals);
+  };
   for (auto next = pieces.begin(); next != pieces.end();) {
     auto run = next->range;
     for (; next != pieces.end() && next->range.from_ms <= ceil_to(run.until_ms, kind.window_ms); ++next)
       run.until_ms = next->range.until_ms;
-    BV_TRY(reader.scan(kind, series, run, false, [&](bytes_view row) -> result<bool> {
-      entries.clear();
-      BV_TRY(decode_row(row, entries));
-      add_entries(entries, pieces, totals);
-      return true;
-    }));
+    BV_TRY(reader.scan(kind, series, run, false,
+                       [&](bytes_view row) { return for_each_block<Entry>(row, add_block).map([] { return true; }); }));
   }
   return {};
 }
@@ -148,13 +147,15 @@ result<std::vector<bucket>> read_buckets(const device_reader& reader, const seri
   std::ranges::merge(minutes, rest, finer.begin(), {}, start_of, start_of);
 
   std::vector<bucket> totals;
-  BV_TRY(add_tier<bucket>(reader, series, hour_tier, hours, totals));
-  BV_TRY(add_tier<bucket>(reader, series, minute_tier, minutes, totals));
-  BV_TRY(add_tier<sample>(reader, series, sparse_tier, finer, totals));
-  BV_TRY(add_tier<sample>(reader, series, dense_tier, rest, totals));
-  BV_ASSIGN(const auto open, reader.open_points(series, range));
-  add_entries(open, hours, totals);
-  add_entries(open, finer, totals);
+  BV_ASSIGN(const auto open, reader.open_changes(series, range));
+  BV_TRY(add_tier<bucket>(reader, series, hour_tier, open.erased, hours, totals));
+  BV_TRY(add_tier<bucket>(reader, series, minute_tier, open.erased, minutes, totals));
+  BV_TRY(add_tier<sample>(reader, series, sparse_tier, open.erased, finer, totals));
+  BV_TRY(add_tier<sample>(reader, series, dense_tier, open.erased, rest, totals));
+  add_entries(open.hours, hours, totals);
+  add_entries(open.minutes, minutes, totals);
+  add_entries(open.added, hours, totals);
+  add_entries(open.added, finer, totals);
   normalize(totals);
   return totals;
 }

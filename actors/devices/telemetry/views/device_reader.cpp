@@ -4,13 +4,54 @@
 #include <bitvelocity/toolkit/rules.hpp>
 
 namespace bv::telemetry {
+namespace {
+
+/// Keeps the earliest points of a range that fit a page. When it has more, it moves the end of the range.
+class page_collector {
+ public:
+  page_collector(exact_range range, std::size_t count_max, std::size_t exact_bytes_max)
+      : range_(range), count_max_(count_max), exact_bytes_max_(exact_bytes_max) {}
+
+  /// `points` is sorted and not empty. Returns whether they begin before the end of the range.
+  bool add(const std::vector<sample>& points) {
+    for (const auto& point : points)
+      if (range_.contains(point.at_ns())) exact_bytes_ += page_.points.emplace_back(point).exact.size();
+    if (page_.points.size() > count_max_ || exact_bytes_ > exact_bytes_max_) trim();
+    return points.front().at_ns() < range_.until_ns;
+  }
+
+  points_page finish() && {
+    trim();
+    return std::move(page_);
+  }
+
+ private:
+  void trim() {
+    auto& points = page_.points;
+    normalize(points);
+    std::size_t count = 0;
+    for (exact_bytes_ = 0; count < std::min(points.size(), count_max_) && exact_bytes_ < exact_bytes_max_; ++count)
+      exact_bytes_ += points[count].exact.size();
+    if (count == points.size()) return;
+    range_.until_ns = points[count].at_ns();
+    page_.next = timestamp{range_.until_ns};
+    points.resize(count);
+  }
+
+  exact_range range_;
+  const std::size_t count_max_, exact_bytes_max_;
+  std::size_t exact_bytes_ = 0;
+  points_page page_;
+};
+
+}  // namespace
 
 device_reader::device_reader(const runtime::projection_view& view, std::string_view tenant, std::string_view device)
     : view_(&view), device_(device), keys_(partition_key(tenant, partition_of(device))) {}
 
 result<std::vector<device_reader>> device_reader::open(const runtime::projection_view& view, std::string_view tenant,
                                                        std::span<const std::string> devices,
-                                                       std::string_view only_series) {
+                                                       const series_filter& wanted) {
   std::vector<device_reader> readers;
   for (const auto& device : devices) readers.push_back(device_reader(view, tenant, device));
   const auto& keys = readers.front().keys_;
@@ -18,12 +59,13 @@ result<std::vector<device_reader>> device_reader::open(const runtime::projection
   const auto partition = partition_row::from(row);
   const auto collect = [&](bytes_view, bytes_view page) {
     for (batch_reader in(page); in.next_section();) {
-      const auto reader = std::ranges::find(readers, in.device(), &device_reader::device_);
-      for (batch_point point; reader != readers.end() && in.next(point);) {
-        if (!only_series.empty() && point.series != only_series) continue;
+      const auto reader = std::ranges::lower_bound(readers, in.device(), std::less<>(), &device_reader::device_);
+      if (reader == readers.end() || reader->device_ != in.device()) continue;
+      for (batch_point point; in.next(point);) {
+        if (wanted && !wanted(in.device(), point.series)) continue;
         auto series = reader->open_.find(point.series);
         if (series == reader->open_.end()) series = reader->open_.try_emplace(std::string(point.series)).first;
-        series->second.push_back({point.at_ms, point.value});
+        series->second.push_back(sample_of(point.at_ms, point.value, point.details));
       }
     }
     return true;
@@ -70,49 +112,43 @@ result<void> device_reader::scan(const tier& kind, const series_name& series, ti
   return more.map([](bool) {});
 }
 
-result<std::vector<sample>> device_reader::open_points(const series_name& series, time_range range) const {
+result<series_changes> device_reader::open_changes(const series_name& series, time_range range) const {
   std::vector<sample> points;
   if (const auto found = open_.find(series.name); found != open_.end())
     std::ranges::copy_if(found->second, std::back_inserter(points),
                          [&](const sample& point) { return range.contains(point.at_ms); });
-  BV_TRY(
-      remove_sealed(points, keys_, series.number, time_ms_max + 1, [this](bytes_view key) { return view_->get(key); }));
-  return points;
+  return plan_changes(std::move(points), std::nullopt,
+                      {keys_, series.number, time_ms_max + 1, [this](bytes_view key) { return view_->get(key); }});
 }
 
-result<std::vector<sample>> device_reader::points(const series_name& series, time_range range,
-                                                  std::size_t count_max) const {
-  range.from_ms = std::max(range.from_ms, partition_.horizons.points_ms);
-  std::vector<sample> found;
-  for (const auto& kind : point_tiers) {
-    const auto before = found.size();
-    BV_TRY(scan(kind, series, range, false, [&](bytes_view row) -> result<bool> {
-      const auto start = static_cast<std::ptrdiff_t>(found.size());
-      BV_TRY(decode_row(row, found));
-      found.erase(std::remove_if(found.begin() + start, found.end(),
-                                 [&](const sample& point) { return !range.contains(point.at_ms); }),
-                  found.end());
-      return found.size() - before < count_max;
+result<points_page> device_reader::points(const series_name& series, exact_range range, std::size_t count_max) const {
+  constexpr std::size_t exact_bytes_max = std::size_t{8} << 20;
+  range.from_ns = std::max(range.from_ns, from_ms(partition_.horizons.points_ms).ns);
+  page_collector collector(range, count_max, exact_bytes_max);
+  for (const auto& kind : point_tiers)
+    BV_TRY(scan(kind, series, {range.from_ns / ns_per_ms, range.until_ns / ns_per_ms + 1}, false, [&](bytes_view row) {
+      bool goes_on = false;
+      return for_each_block<sample>(row, [&](auto& block) { goes_on = collector.add(block) || goes_on; }).map([&] {
+        return goes_on;
+      });
     }));
-  }
-  BV_ASSIGN(const auto open, open_points(series, range));
-  found.insert(found.end(), open.begin(), open.end());
-  normalize(found);
-  found.resize(std::min(found.size(), count_max));
-  return found;
+  if (const auto open = open_.find(series.name); open != open_.end()) collector.add(open->second);
+  return std::move(collector).finish();
 }
 
 result<std::optional<sample>> device_reader::latest(const series_name& series) const {
   const time_range kept{partition_.horizons.points_ms, time_ms_max + 1};
   std::vector<sample> candidates;
   for (const auto& kind : point_tiers)
-    BV_TRY(scan(kind, series, kept, true,
-                [&](bytes_view row) { return decode_row(row, candidates).map([] { return false; }); }));
+    BV_TRY(scan(kind, series, kept, true, [&](bytes_view row) {
+      return for_each_block<sample>(row, [&](auto& block) { candidates.push_back(block.back()); }).map([] {
+        return false;
+      });
+    }));
   if (const auto open = open_.find(series.name); open != open_.end()) candidates.push_back(open->second.back());
-  // The first of equal times, so a sealed point wins over its repetition.
-  const auto newest = std::ranges::max_element(candidates, {}, &sample::at_ms);
-  if (newest == candidates.end() || !kept.contains(newest->at_ms)) return std::nullopt;
-  return *newest;
+  normalize(candidates);
+  if (candidates.empty() || !kept.contains(candidates.back().at_ms)) return std::nullopt;
+  return candidates.back();
 }
 
 }  // namespace bv::telemetry

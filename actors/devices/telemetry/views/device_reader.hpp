@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/devices/telemetry/rules/rows.hpp"
+#include "actors/devices/telemetry/rules/changes.hpp"
 
 namespace bv::telemetry {
 
@@ -21,14 +21,22 @@ struct series_name {
   std::uint32_t number = 0;
 };
 
+struct points_page {
+  std::vector<sample> points;
+  std::optional<timestamp> next;  ///< of the first point that did not fit
+};
+
+/// Which open points to read; empty: all.
+using series_filter = std::function<bool(std::string_view device, std::string_view series)>;
+
 /// Reads one device's rows. They are read one after another, so what it returns counts only if is_current() is true
 /// afterwards.
 class device_reader {
  public:
-  /// Reads the open points of devices that are in one partition: those of `only_series`, or all if that is empty.
-  /// `devices` is not empty and has no duplicates. Returns a reader for each.
+  /// Reads the open points of devices that are in one partition.
+  /// `devices` is sorted, is not empty and has no duplicates. Returns a reader for each.
   static result<std::vector<device_reader>> open(const runtime::projection_view& view, std::string_view tenant,
-                                                 std::span<const std::string> devices, std::string_view only_series);
+                                                 std::span<const std::string> devices, const series_filter& wanted);
 
   [[nodiscard]] const std::string& device() const { return device_; }
   /// False if a seal has moved points since open().
@@ -39,11 +47,10 @@ class device_reader {
   /// Error `series_unknown`.
   [[nodiscard]] result<series_name> find_series(std::string_view name) const;
 
-  /// The open points in the range that repeat no sealed point, sorted.
-  [[nodiscard]] result<std::vector<sample>> open_points(const series_name& series, time_range range) const;
-  /// The first `count_max` points in the range.
-  [[nodiscard]] result<std::vector<sample>> points(const series_name& series, time_range range,
-                                                   std::size_t count_max) const;
+  /// What a seal would make of the open points in the range.
+  [[nodiscard]] result<series_changes> open_changes(const series_name& series, time_range range) const;
+  /// The first `count_max` points in the range, or fewer if their texts are long.
+  [[nodiscard]] result<points_page> points(const series_name& series, exact_range range, std::size_t count_max) const;
   [[nodiscard]] result<std::optional<sample>> latest(const series_name& series) const;
 
   /// Visits the rows of a tier whose windows overlap the range, until `visit` returns false.

@@ -2,7 +2,6 @@
 // a computed row names the partition and carries the query.
 
 #include <algorithm>
-#include <bitvelocity/toolkit/calendar.hpp>
 #include <bitvelocity/toolkit/contract.hpp>
 #include <bitvelocity/toolkit/projection.hpp>
 #include <bitvelocity/toolkit/rules.hpp>
@@ -13,7 +12,8 @@
 
 #include "actors/devices/telemetry/contracts/series.hpp"
 #include "actors/devices/telemetry/telemetry.hpp"
-#include "actors/devices/telemetry/views/chart.hpp"
+#include "actors/devices/telemetry/views/fleet_queries.hpp"
+#include "actors/devices/telemetry/views/labels.hpp"
 
 namespace bv::telemetry {
 namespace {
@@ -28,63 +28,64 @@ result<void> check_reader(const asking& from, std::string_view device) {
                  "another device's telemetry requires the scope telemetry:read:any");
 }
 
-/// A stored time is a whole millisecond, so rounding both ends up selects the same points.
-result<time_range> range_of(timestamp from, timestamp until, timestamp now) {
-  const auto round_up = [](timestamp moment) {
-    return std::clamp<std::int64_t>(to_ms(moment) + (moment.ns % ns_per_ms > 0 ? 1 : 0), 0, time_ms_max);
-  };
-  const auto until_ms = until == timestamp{} ? ceil_to(to_ms(now) + 1, minute_ms) : round_up(until);
-  const auto from_ms = from == timestamp{} ? std::max<std::int64_t>(0, until_ms - day_ms) : round_up(from);
-  if (from_ms > until_ms) return common::malformed("window_empty", "until must not be before from", "until");
-  return time_range{from_ms, until_ms};
-}
-
-/// Runs `read` again if a seal has moved the points meanwhile. The devices are in one partition.
-template <class Response>
-result<Response> read_devices(const projection_view& view, std::string_view tenant,
-                              std::span<const std::string> devices, std::string_view only_series,
-                              const std::function<result<Response>(std::span<const device_reader>)>& read) {
-  constexpr int attempts_max = 8;
-  for (int attempt = 0; attempt < attempts_max; ++attempt) {
-    BV_ASSIGN(const auto readers, device_reader::open(view, tenant, devices, only_series));
-    auto response = read(readers);
-    BV_ASSIGN(const bool current, readers.front().is_current());
-    if (current) return response;
-  }
-  return failure(
-      {error_kind::overloaded, "overloaded", "the series changes too quickly to be read; retry shortly", {}, 100});
+result<void> check_fleet_reader(const asking& from) {
+  if (from.principal.empty() || from.has_scope("telemetry:read:any")) return {};
+  return failure(error_kind::forbidden, "not_owner", "a query across devices requires the scope telemetry:read:any");
 }
 
 template <class Response>
 result<Response> read_device(const projection_view& view, std::string_view tenant, const std::string& device,
                              std::string_view only_series,
                              const std::function<result<Response>(const device_reader&)>& read) {
-  return read_devices<Response>(view, tenant, {&device, 1}, only_series,
+  const auto wanted = [&](auto, std::string_view name) { return only_series.empty() || name == only_series; };
+  return read_devices<Response>(view, tenant, {&device, 1}, wanted,
                                 [&](auto readers) { return read(readers.front()); });
 }
 
 result<std::vector<series::device_last_seen>> last_seen_of(std::span<const device_reader> readers) {
   std::vector<series::device_last_seen> found;
   for (const auto& reader : readers) {
-    std::int64_t last_ms = 0;
+    std::int64_t last_ns = 0;
     BV_ASSIGN(const auto all, reader.all_series());
     for (const auto& one : all) {
       BV_ASSIGN(const auto latest, reader.latest(one));
-      if (latest) last_ms = std::max(last_ms, latest->at_ms);
+      if (latest) last_ns = std::max(last_ns, latest->at_ns());
     }
-    if (last_ms > 0) found.push_back({reader.device(), from_ms(last_ms)});
+    if (last_ns > 0) found.push_back({reader.device(), {last_ns}});
   }
   return found;
 }
 
-// The parts. Each reads one partition, for a caller that has been authorized.
+series::telemetry_point point_of(const sample& point) {
+  return {{point.at_ns()},
+          point.value,
+          std::optional<std::string>(exact_text(point.exact)),
+          std::optional<std::string>(exact_integer(point.exact)),
+          point.extra_ns > 0 ? std::optional(to_rfc3339({point.at_ns()})) : std::nullopt};
+}
 
-struct partition_scope {
-  const projection_view& view;
-  std::string_view tenant;
-  unsigned partition = 0;
-  timestamp now;
-};
+/// JSON cuts `nextFrom` to milliseconds, so a page ends with one. It exceeds `limit` if its only millisecond does.
+result<points_page> read_page(const device_reader& reader, const series_name& series, exact_range range,
+                              std::size_t limit) {
+  constexpr std::size_t page_size_max = 100'000;
+  BV_ASSIGN(auto page, reader.points(series, range, limit));
+  if (page.next && to_ms(*page.next) == page.points.front().at_ms) {
+    const auto end_ns = std::min(range.until_ns, from_ms(to_ms(*page.next) + 1).ns);
+    BV_ASSIGN(page, reader.points(series, {range.from_ns, end_ns}, page_size_max));
+    if (page.next)
+      return common::malformed("selection_too_large",
+                               "the millisecond of " + to_rfc3339(*page.next) +
+                                   " does not fit a page; select a part of it with from and until");
+    BV_ASSIGN(const auto rest, reader.points(series, {end_ns, range.until_ns}, 0));
+    page.next = rest.next;
+  }
+  if (!page.next) return page;
+  page.next = from_ms(to_ms(*page.next));
+  std::erase_if(page.points, [&](const sample& point) { return point.at_ns() >= page.next->ns; });
+  return page;
+}
+
+// The parts. Each reads one partition, for a caller that has been authorized.
 
 result<series::last_seen_list> read_partition(const series::list_last_seen& query, const partition_scope& scope) {
   series::last_seen_list list;
@@ -123,8 +124,9 @@ result<series::device_series_list> read_partition(const series::list_device_seri
         BV_ASSIGN(const auto all, reader.all_series());
         for (const auto& one : all) {
           BV_ASSIGN(const auto latest, reader.latest(one));
-          list.items.push_back({.name = one.name});
-          if (latest) list.items.back().latest = series::telemetry_point{from_ms(latest->at_ms), latest->value};
+          auto [metric, tags] = split_series_name(one.name);
+          list.items.push_back(
+              {one.name, latest ? std::optional(point_of(*latest)) : std::nullopt, std::move(metric), std::move(tags)});
         }
         return list;
       });
@@ -136,34 +138,21 @@ result<series::series_points> read_partition(const series::read_series_points& q
   return read_device<response>(scope.view, scope.tenant, query.device, query.series,
                                [&](const device_reader& reader) -> result<response> {
                                  BV_ASSIGN(const auto wanted, reader.find_series(query.series));
-                                 BV_ASSIGN(const auto points, reader.points(wanted, range, query.limit + 1));
-                                 response page;
-                                 for (const auto& point : points)
-                                   if (page.items.size() < query.limit)
-                                     page.items.push_back({from_ms(point.at_ms), point.value});
-                                   else
-                                     page.next_from = from_ms(point.at_ms);
+                                 BV_ASSIGN(const auto found, read_page(reader, wanted, range, query.limit));
+                                 response page{.next_from = found.next.value_or(timestamp{})};
+                                 std::ranges::transform(found.points, std::back_inserter(page.items), point_of);
                                  return page;
                                });
 }
 
 result<series::series_buckets> read_partition(const series::read_series_buckets& query, const partition_scope& scope) {
   using response = series::series_buckets;
-  BV_ASSIGN(const auto range, range_of(query.from, query.until, scope.now));
-  if (query.time_zone && !common::is_time_zone(*query.time_zone))
-    return common::malformed("time_zone_unknown", "expected a name of the IANA database, such as Europe/Berlin",
-                             "timeZone");
-  const auto step = query.step ? *query.step : step_for(range, query.max_buckets);
-  BV_ASSIGN(const auto boundaries, step_boundaries(range, step, query.time_zone.value_or("UTC")));
+  BV_ASSIGN(const auto steps, steps_of(query, scope.now));
   return read_device<response>(
       scope.view, scope.tenant, query.device, query.series, [&](const device_reader& reader) -> result<response> {
         BV_ASSIGN(const auto wanted, reader.find_series(query.series));
-        BV_ASSIGN(const auto buckets, read_buckets(reader, wanted, range, boundaries));
-        response chart{.step = step};
-        for (const auto& one : buckets)
-          chart.items.push_back(
-              {from_ms(one.at_ms), one.count, one.min, one.max, one.sum / static_cast<double>(one.count), one.sum});
-        return chart;
+        BV_ASSIGN(const auto buckets, read_buckets(reader, wanted, steps.range, steps.boundaries));
+        return response{.step = steps.step, .items = with_means(buckets)};
       });
 }
 
@@ -186,7 +175,8 @@ result<series::rejected_points_list> read_partition(const series::list_rejected_
 /// The index of a query is stored in keys that nodes exchange, so new ones go last.
 using partition_query =
     std::variant<series::list_last_seen, series::list_telemetry_devices, series::list_device_series,
-                 series::read_series_points, series::read_series_buckets, series::list_rejected_points>;
+                 series::read_series_points, series::read_series_buckets, series::list_rejected_points,
+                 series::aggregate_bv_series, series::select_bv_series>;
 
 /// q TENANT / PARTITION / INDEX TIME QUERY
 template <class Query>
@@ -247,8 +237,7 @@ result<series::last_seen_list> list_last_seen(const series::list_last_seen& quer
 /// Merges the first devices of each partition, in the order of their keys.
 result<series::telemetry_devices_page> list_devices(const series::list_telemetry_devices& query, const asking& from,
                                                     std::string_view tenant, const projection_view& view) {
-  if (!from.principal.empty() && !from.has_scope("telemetry:read:any"))
-    return failure(error_kind::forbidden, "not_owner", "listing devices requires the scope telemetry:read:any");
+  BV_TRY(check_fleet_reader(from));
   std::map<std::string, std::uint32_t> series_counts;  // by "DEVICE/"
   // A partition rarely has more than its share of a page, so it is asked for a part of one at a time.
   auto first_part = query;
@@ -278,6 +267,22 @@ result<series::telemetry_devices_page> list_devices(const series::list_telemetry
   return page;
 }
 
+/// Runs the parts of a query across devices, and merges their responses.
+template <class Merger, class Query>
+auto query_fleet(const Query& query, const asking& from, std::string_view tenant, const projection_view& view)
+    -> decltype(read_partition(query, std::declval<const partition_scope&>())) {
+  BV_TRY(check_fleet_reader(from));
+  BV_ASSIGN(const auto parts, parts_of(query, from, tenant));
+  if (view.is_partial())
+    for (const auto& part : parts) view.expect(partition_query_key(part.second, {view, tenant, part.first, from.now}));
+  BV_ASSIGN(auto merger, Merger::make(query, from.now));
+  for (const auto& part : parts) {
+    BV_ASSIGN(auto found, read_anywhere(part.second, {view, tenant, part.first, from.now}));
+    BV_TRY(merger.add(std::move(found)));
+  }
+  return std::move(merger).finish();
+}
+
 template <class Query, class Response>
 make_query query_from(result<Response> (*answer)(const Query&, const asking&, std::string_view,
                                                  const projection_view&)) {
@@ -299,9 +304,14 @@ result<bytes> run_partition_query(bytes_view key, const runtime::projection_view
 }
 
 std::vector<make_query> series_queries() {
-  return {query_from(query_device<series::list_device_series>),   query_from(list_last_seen),
-          query_from(query_device<series::read_series_points>),   query_from(query_device<series::read_series_buckets>),
-          query_from(query_device<series::list_rejected_points>), query_from(list_devices)};
+  return {query_from(query_device<series::list_device_series>),
+          query_from(list_last_seen),
+          query_from(query_device<series::read_series_points>),
+          query_from(query_device<series::read_series_buckets>),
+          query_from(query_device<series::list_rejected_points>),
+          query_from(list_devices),
+          query_from(query_fleet<aggregate_merger, series::aggregate_bv_series>),
+          query_from(query_fleet<selection_merger, series::select_bv_series>)};
 }
 
 }  // namespace bv::telemetry

@@ -7,7 +7,7 @@
 #include <map>
 #include <type_traits>
 
-#include "actors/devices/telemetry/rules/rows.hpp"
+#include "actors/devices/telemetry/rules/changes.hpp"
 #include "actors/devices/telemetry/telemetry.hpp"
 
 namespace bv::telemetry {
@@ -59,6 +59,7 @@ class partition_writer {
     partition_.seals = evt.number;
     partition_.horizons = evt.horizons;
     for (const auto& kind : all_tiers) BV_TRY(expire(kind));
+    BV_TRY(erase(evt.erased));
     BV_ASSIGN(const auto dense, take_postponed<partition::points_sealed>());
     BV_ASSIGN(const auto minutes, take_postponed<partition::minutes_sealed>());
     BV_TRY(add_blocks<sample>(dense_tier, dense.points));
@@ -85,6 +86,9 @@ class partition_writer {
     for (const auto& series : evt.series) rows_.remove(keys_.series(series.device, series.name));
     return {};
   }
+
+  // The seal before it has erased the points.
+  result<void> operator()(const partition::range_deleted&) { return {}; }
 
  private:
   result<void> load_partition() {
@@ -130,6 +134,39 @@ class partition_writer {
         rows_.remove(keys_.blocks(kind, static_cast<std::uint32_t>(in.varint()), windows.first));
       rows_.remove(keys_.expiry(kind, windows.first));
     }
+    return {};
+  }
+
+  result<void> erase(bytes_view erasures) {
+    for (storage::decoder in(erasures); in.ok && !in.rest.empty();) {
+      const auto series = static_cast<std::uint32_t>(in.varint());
+      const auto erased = erased_times::from(in.prefixed());
+      for (const auto& kind : point_tiers) BV_TRY(erase_in<sample>(kind, series, erased));
+      if (mutated("erased-roll-up-stays")) continue;
+      for (const auto& kind : {minute_tier, hour_tier}) BV_TRY(erase_in<bucket>(kind, series, erased));
+    }
+    return {};
+  }
+
+  /// Rewrites each row that a range overlaps, once.
+  template <class Entry>
+  result<void> erase_in(const tier& kind, std::uint32_t series, const erased_times& erased) {
+    const auto& windows = partition_.windows[kind.index];
+    const auto window_ns = kind.window_ms * ns_per_ms;
+    auto window = windows.first;
+    for (const auto& range : erased.ranges)
+      for (window = std::max(window, range.from_ns / window_ns);
+           window < windows.end && window * window_ns < range.until_ns; ++window) {
+        auto key = keys_.blocks(kind, series, window);
+        BV_ASSIGN(const auto row, rows_.get(key));
+        if (!row) continue;
+        bytes kept;
+        BV_TRY(for_each_block<Entry>(*row, [&](std::vector<Entry>& entries) {
+          erased.remove_from(entries, kind);
+          if (!entries.empty()) storage::put_prefixed(kept, encode_block(entries));
+        }));
+        kept.empty() ? rows_.remove(std::move(key)) : rows_.put(std::move(key), std::move(kept));
+      }
     return {};
   }
 

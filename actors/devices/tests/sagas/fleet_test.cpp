@@ -36,6 +36,14 @@ struct fleet_node : test::hand_run_node {
     tell<telemetry::partition::contract>(std::string(partition.id()), telemetry::partition::append{chunk.finish(), {}},
                                          "");
   }
+  void send_point(timestamp time, double value, const telemetry::point_details& details) {
+    telemetry::chunk_writer chunk;
+    chunk.add("f1", "t", telemetry::to_ms(time), value, details);
+    tell_store(telemetry::partition::append_detailed{{chunk.finish(), {}}});
+  }
+  void tell_store(const auto& command) {
+    tell<telemetry::partition::contract>(std::to_string(telemetry::partition_of("f1")), command, "");
+  }
   void pass(duration span) {
     for (; span > 0s; span -= 100ms) advance(100ms);
   }
@@ -155,6 +163,36 @@ TEST_CASE("fleet: an upload that needs several commands is evaluated to its last
   values.back() = 9;
   fleet.send("f2", values);
   CHECK(fleet.alerting() == names{"f2"});
+}
+
+TEST_CASE("fleet: rules see a correction of the newest point and its deletion") {
+  fleet_node fleet;
+  fleet.watch_cold_rooms({condition_kind::above, "t", 8});
+  const auto time = fleet.time.now();
+  fleet.send_point(time, 1, {});
+  fleet.send_point(time, 9, {});
+  CHECK(fleet.alerting().empty());
+  fleet.send_point(time, 9, {.replaces = true});
+  CHECK(fleet.alerting() == names{"f1"});
+  fleet.send_point(time - 1s, 1, {.replaces = true});
+  fleet.send_point(time + 2s, 0, {.exact = "tidle"});
+  CHECK(fleet.alerting() == names{"f1"});
+  fleet.tell_store(telemetry::partition::delete_range{"f1", "t", time - 5s, time - 1ms});
+  CHECK(fleet.alerting() == names{"f1"});
+  fleet.tell_store(telemetry::partition::delete_range{"f1", "t", time - 1ms, time + 1ms});
+  CHECK(fleet.alerting().empty());
+}
+
+TEST_CASE("fleet: a will does not end a silence, and a text does") {
+  for (const char* series : {"", "t"}) {
+    fleet_node fleet;
+    fleet.watch_cold_rooms({condition_kind::silent, series, 0, 5});
+    fleet.pass(6s);
+    fleet.send_point(fleet.time.now(), 0, {.is_offline = true});
+    CHECK(fleet.alerting() == names{"f1", "f2"});
+    fleet.send_point(fleet.time.now(), 0, {.exact = "tidle"});
+    CHECK(fleet.alerting() == names{"f2"});
+  }
 }
 
 }  // namespace bv::devices

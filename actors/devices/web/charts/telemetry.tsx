@@ -84,7 +84,7 @@ function Charts({ device, series, rules }: { device: string; series: Series.Tele
         {series.map(({ name, latest }) => (
           <button key={name} type="button" aria-pressed={shown.includes(name)} onClick={() => toggle(name)}>
             <span class="small muted">{name}</span>
-            <span class="value">{latest ? reading(Number(latest.value)) : "–"}</span>
+            <span class="value">{latest ? latest.text ?? latest.integer ?? reading(Number(latest.value)) : "–"}</span>
             <span class="small muted">{latest?.at ? <Ago at={latest.at} /> : "expired"}</span>
           </button>
         ))}

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/devices/adapters/telemetry/formats/values.hpp"
+#include "actors/devices/telemetry/contracts/exact_value.hpp"
 
 namespace bv::telemetry {
 namespace {
@@ -29,13 +30,13 @@ void flatten(const schema::json_node& value, std::string& path, const flatten_ru
   switch (value.of) {
     case type::null: return;
     case type::boolean: return writer.write(path, value.truth ? 1.0 : 0.0);
-    case type::integer:
-    case type::natural:
+    case type::integer: return writer.write(path, *number_of(value), exact_value_of(value.integer));
+    case type::natural: return writer.write(path, *number_of(value), exact_value_of(value.natural));
     case type::real: return writer.write(path, *number_of(value));
     case type::array:
     case type::object: return flatten_children(value, path, rules, writer);
     case type::text:
-      if (!rules.skips_text) return writer.write(path, parse_text_value(value.text));
+      if (!rules.skips_text) return writer.write_text(path, value.text);
       if (const auto state = parse_switch(value.text)) writer.write(path, *state);
   }
 }

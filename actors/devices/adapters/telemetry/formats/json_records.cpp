@@ -12,7 +12,9 @@ using schema::json_node;
 
 bool is_time_key(std::string_view key) { return key == "time" || key == "timestamp" || key == "ts"; }
 
-void set_record_device(const json_node* member, std::string_view sender, point_writer& writer) {
+void set_record_device(const json_node* member, const payload_context& context, point_writer& writer) {
+  const auto sender = context.device;
+  if (!member && sender.empty() && !context.default_device.empty()) return writer.set_device(context.default_device);
   const bool named = member && member->of == json_node::type::text;
   if (named || !member || !sender.empty())
     writer.set_device(sender.empty() && named ? member->text : sender, R"(add a member such as "device": "boiler-1")");
@@ -37,8 +39,8 @@ void parse_record(const json_node& record, const payload_context& context, std::
     if (!device && member.key == "device") device = &member;
     if (!time && is_time_key(member.key)) time = &member;
   }
-  set_record_device(device, context.device, writer);
-  writer.set_time(time ? time_of(*time, context.precision) : context.arrival);
+  set_record_device(device, context, writer);
+  time ? writer.set_time(time_of(*time, context.precision)) : writer.set_arrival(context.arrival);
   for (const auto& member : schema::children_of(record))
     if (member.key != "device" && !is_time_key(member.key)) flatten(member, path.assign(member.key), {}, writer);
 }

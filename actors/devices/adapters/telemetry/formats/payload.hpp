@@ -2,6 +2,8 @@
 
 #include <bitvelocity/toolkit/basics.hpp>
 #include <optional>
+#include <span>
+#include <string>
 #include <string_view>
 
 #include "actors/devices/adapters/telemetry/formats/point_sink.hpp"
@@ -19,6 +21,12 @@ struct payload_context {
   timestamp arrival;
   /// The unit of numeric times in JSON and line protocol. By default, each time's magnitude selects it.
   std::optional<duration> precision = {};
+  /// Line protocol: the first of these tags that a line has names its device. Empty stands for `device`.
+  std::span<const std::string> device_tags = {};
+  /// JSON and line protocol: the device of a record that names none. If it is empty, the record is rejected.
+  std::string_view default_device = {};
+  /// Line protocol: if it is not empty, it becomes the first tag of each series.
+  std::string_view bucket = {};
 };
 
 /// Parses `ns`, `us`, `ms` or `s`, and InfluxDB 1's `n`, `u`, `m` and `h`. Error: `precision_invalid`.

@@ -29,9 +29,10 @@ class renaming_sink final : public point_sink {
  public:
   renaming_sink(const profile& source, point_sink& sink) : profile_(source), sink_(sink) {}
 
-  void point(std::string_view device, std::string_view series, timestamp time, double value) override {
-    if (rename(series)) sink_.point(device, series, time, value);
+  void point(std::string_view device, std::string_view series, const reading& point) override {
+    if (rename(series)) sink_.point(device, series, point);
   }
+  bool keeps_text() const override { return sink_.keeps_text(); }
   void reject(std::string_view device, std::string_view series, std::string_view code,
               std::string_view message) override {
     if (rename(series)) sink_.reject(device, series, code, message);
@@ -110,12 +111,16 @@ result<void> write_tasmota(const std::string& subtopic, std::string_view text, p
   return {};
 }
 
-result<void> write_zigbee(const std::string& subtopic, std::string_view text, point_writer& writer) {
-  if (subtopic.empty()) return write_object(text, {}, zigbee_skipped_keys, writer);
-  // Availability is {"state":"online"}, or a bare word in version 1.
+/// Availability is {"state":"online"}, or a bare word in version 1.
+result<double> parse_availability(std::string_view text) {
   const auto tape = schema::json_tape::parse(text);
   const auto* const state = tape ? schema::find_member(tape->root(), "state") : nullptr;
-  writer.write("online", parse_text_value(state ? state->text : text));
+  return parse_text_value(state ? state->text : text);
+}
+
+result<void> write_zigbee(const std::string& subtopic, std::string_view text, point_writer& writer) {
+  if (subtopic.empty()) return write_object(text, {}, zigbee_skipped_keys, writer);
+  writer.write("online", parse_availability(text));
   return {};
 }
 
@@ -160,18 +165,30 @@ result<void> write_message(const topic_match& match, std::string_view payload, t
     case profile_kind::zigbee2mqtt: return write_zigbee(match.subtopic, text, writer);
     case profile_kind::shelly_gen1: return write_shelly_gen1(match.subtopic, text, writer);
     case profile_kind::shelly_gen2: return write_shelly_gen2(match.subtopic, text, writer);
-    case profile_kind::value: writer.write(series_of_subtopic(match.subtopic), parse_text_value(text));
+    case profile_kind::value: break;
   }
+  const auto series = series_of_subtopic(match.subtopic);
+  const auto number = parse_number(text);
+  number ? writer.write(series, *number) : writer.write_text(series, text);
   return {};
 }
 
 }  // namespace
 
+bool reports_offline(const topic_match& match, std::string_view payload) {
+  const auto kind = match.matched->kind;
+  const bool is_shelly = kind == profile_kind::shelly_gen1 || kind == profile_kind::shelly_gen2;
+  const bool is_availability = (kind == profile_kind::tasmota && match.subtopic == "LWT") ||
+                               (kind == profile_kind::zigbee2mqtt && match.subtopic == "availability") ||
+                               (is_shelly && match.subtopic == "online");
+  return is_availability && parse_availability(payload) == 0.0;
+}
+
 void parse_message(const topic_match& match, std::string_view payload, timestamp arrival, point_sink& sink) {
   renaming_sink renamed(*match.matched, sink);
   point_writer writer(renamed, {}, 0);
   writer.set_device(match.device);
-  writer.set_time(arrival);
+  writer.set_arrival(arrival);
   if (auto written = write_message(match, payload, arrival, renamed, writer); !written) {
     auto& reason = written.error();
     if (!reason.context.empty()) reason.message += " at " + reason.context;

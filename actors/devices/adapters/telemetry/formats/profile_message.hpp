@@ -11,4 +11,7 @@ namespace bv::telemetry {
 /// there too. An empty payload, which deletes a retained message, has no points.
 void parse_message(const topic_match& match, std::string_view payload, timestamp arrival, point_sink& sink);
 
+/// Whether the message is a vendor's report that the device is offline. A gateway sends one without a will.
+bool reports_offline(const topic_match& match, std::string_view payload);
+
 }  // namespace bv::telemetry

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <bitvelocity/toolkit/config.hpp>
+#include <bitvelocity/toolkit/encoding.hpp>
 #include <bitvelocity/toolkit/strings.hpp>
 
 #include "actors/devices/adapters/telemetry/formats/limits.hpp"
@@ -100,6 +101,14 @@ std::string device_id_of(std::string_view name) {
   return id;
 }
 
+/// An ID that is too long keeps its beginning, followed by `~~` and a hash of the whole.
+std::string shortened(std::string id) {
+  if (id.size() <= device_id_size_bytes_max) return id;
+  const auto suffix = "~~" + to_hex(hash128(id));
+  id.resize(device_id_size_bytes_max - suffix.size());
+  return id + suffix;
+}
+
 bool has_level(std::string_view topic, std::string_view wanted) {
   while (!topic.empty())
     if (take_level(topic) == wanted) return true;
@@ -148,6 +157,7 @@ std::optional<topic_match> match_profile(const profile& candidate, std::string_v
     if (!name.empty()) match.device += '.' + device_id_of(name);
     match.subtopic = availability ? "availability" : "";
   }
+  match.device = shortened(std::move(match.device));
   return match;
 }
 

@@ -27,7 +27,7 @@ struct profile {
 
 struct topic_match {
   const profile* matched = nullptr;
-  /// The name in the topic, with the characters replaced that an ID cannot contain.
+  /// The name in the topic, with the characters replaced that an ID cannot contain, and shortened if necessary.
   std::string device;
   /// The levels that `#` matched.
   std::string subtopic;

@@ -130,10 +130,11 @@ std::pair<std::string_view, std::string_view> split_name(std::string_view name, 
   return {name.substr(0, separator), name.substr(separator + 1)};
 }
 
-result<timestamp> senml_time(const senml_fields& fields, timestamp arrival) {
+void set_senml_time(const senml_fields& fields, timestamp arrival, point_writer& writer) {
   const auto seconds = number_or_zero(fields.base.time) + number_or_zero(fields.own.time);
-  if (seconds == 0) return arrival;
-  return time_of_seconds(seconds >= absolute_seconds_min ? seconds : static_cast<double>(arrival.ns) / 1e9 + seconds);
+  if (seconds == 0) return writer.set_arrival(arrival);
+  writer.set_time(
+      time_of_seconds(seconds >= absolute_seconds_min ? seconds : static_cast<double>(arrival.ns) / 1e9 + seconds));
 }
 
 void write_senml_values(const senml_fields& fields, std::string& series, point_writer& writer) {
@@ -143,7 +144,7 @@ void write_senml_values(const senml_fields& fields, std::string& series, point_w
   else if (own.boolean_value)
     writer.write(series, own.boolean_value->truth ? 1.0 : 0.0);
   else if (own.string_value)
-    writer.write(series, parse_text_value(own.string_value->text));
+    writer.write_text(series, own.string_value->text);
   else if (own.data_value)
     writer.reject(series, {error_kind::invalid, "value_not_numeric", "a data value (vd) cannot be stored in a series"});
   else if (base.value && !own.sum)
@@ -170,7 +171,7 @@ void write_senml_record(const senml_fields& fields, const payload_context& conte
 
   const auto [device, sensor] = split_name(name, context.device);
   writer.set_device(device, R"(add a base name such as "bn": "boiler-1:")");
-  writer.set_time(senml_time(fields, context.arrival));
+  set_senml_time(fields, context.arrival, writer);
   series.assign(sensor);
   // Records without a name may differ only in their unit, as in the RFC's section 5.1.3.
   const auto unit = text_or_empty(fields.own.unit ? fields.own.unit : fields.base.unit);

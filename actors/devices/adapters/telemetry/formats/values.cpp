@@ -107,7 +107,8 @@ result<double> parse_text_value(std::string_view text) {
   if (const auto number = parse_number(text)) return *number;
   if (const auto state = parse_switch(text)) return *state;
   return failure(error_kind::invalid, "value_not_numeric",
-                 "'" + excerpt(text) + "' is not a number such as 21.5 or a state such as ON; report text in the twin");
+                 "'" + excerpt(text) +
+                     "' is not a number such as 21.5 or a state such as ON; to store text, set [ingestion] text");
 }
 
 std::optional<double> number_of(const schema::json_node& node) {

@@ -20,6 +20,7 @@ using texts = std::vector<std::string>;
 constexpr key_selection unconditional[] = {
     {"node", "* -zone"},
     {"log storage retention runtime sagas auth lua services letters shop limits telemetry payments", "*"},
+    {"ingestion", "* -profiles"},
     {"door", "* -exempt_roles"},
     {"websocket graphql grpc web rpc", "*"},
     {"http", "* -hsts_s"},
@@ -108,7 +109,7 @@ std::vector<config::value> candidates(config::kind kind) {
   for (const std::int64_t number : {1, 5, 25, 2000, 5000, 100'000, 1 << 20}) all.emplace_back(number);
   for (const auto& text : split("other other:1 os debug json 2m https://other RS256 smtp://other:1 a@other.example "
                                 "env:OTHER http://other:1 other.example 127.0.0.2 1.2 text gzip s3://other reject "
-                                "virtual beginning end discard persistent replicas",
+                                "virtual beginning end discard persistent replicas last keep separate",
                                 ' '))
     all.emplace_back(text);
   for (const auto& text : split("chat,http://other:1,5.00 USD,cart 90d,10.0.0.0/8,other role=staff,staff 5,7s,"

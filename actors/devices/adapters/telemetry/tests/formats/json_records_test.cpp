@@ -41,8 +41,8 @@ TEST_CASE("json: records name their device unless the sender is known") {
   CHECK(points_of(batch, "a") == "a x=1; a x=2; a x!device_mismatch; a x!device_invalid; ");
 }
 
-TEST_CASE("json: a series name has 1 to 128 bytes and no control characters") {
-  const std::string longest(128, 'n');
+TEST_CASE("json: a series name has 1 to 1,024 bytes and no control characters") {
+  const std::string longest(1024, 'n');
   CHECK(points_of("{\"" + longest + "\": 1}") == "d " + longest + "=1; ");
   CHECK(points_of("{\"" + longest + "n\": 1}") == "d " + longest.substr(0, 48) + "...!series_name_invalid; ");
   CHECK(points_of(R"({"": 1, "a\nb": 2, "Küche °C": 3})") ==
@@ -59,4 +59,11 @@ TEST_CASE("json: a malformed document writes no point") {
   CHECK(points_of("[{\"a\": 1},\n{\"a\": }]") == "malformed_json");
   CHECK(record(R"({"a": NaN})").messages.ends_with("send null instead"));
   CHECK(record("21.5", "d", payload_format::json).points == "payload_invalid");
+}
+
+TEST_CASE("json: a kept text also has the number that it spells, and must be short") {
+  CHECK(text_points_of(R"({"a": "charging", "b": "1.10", "c": "ON", "d": "12e999", "e": "", "f": 9007199254740993})") ==
+        "d a=0<tcharging>; d b=1.1<n1.10>; d c=1<nON>; d d=0<t12e999>; d e=0<t>; "
+        "d f=9007199254740992<i9007199254740993>; ");
+  CHECK(text_points_of(R"({"a": ")" + std::string(4097, 'x') + R"(", "b": 1})") == "d a!text_invalid; d b=1; ");
 }

@@ -9,6 +9,7 @@
 #include "actors/devices/adapters/telemetry/formats/point_writer.hpp"
 #include "actors/devices/adapters/telemetry/formats/values.hpp"
 #include "actors/devices/adapters/telemetry/tests/formats/recording_sink.hpp"
+#include "actors/devices/telemetry/contracts/exact_value.hpp"
 #include "base/schema/validation.hpp"
 
 using namespace bv::telemetry;
@@ -60,7 +61,16 @@ TEST_CASE("payload: all formats read back the exact value and time") {
                ago = shortest(static_cast<double>(ago_ms) / 1e3);
     RC_PRE(value != "-0");
     const auto expected = "d x=" + value + "@-" + ago + "; ";
-    RC_ASSERT(points_of(R"({"x": )" + value + R"(, "time": )" + time_ms + "}") == expected);
+    // In JSON, digits alone are an integer, which also has an exact value.
+    std::int64_t integer = 0;
+    std::uint64_t natural = 0;
+    const auto is_all = [&](auto& number) {
+      const auto [end, status] = std::from_chars(value.data(), value.data() + value.size(), number);
+      return status == std::errc{} && end == value.data() + value.size();
+    };
+    const auto exact = is_all(integer) ? exact_value_of(integer) : is_all(natural) ? exact_value_of(natural) : "";
+    RC_ASSERT(points_of(R"({"x": )" + value + R"(, "time": )" + time_ms + "}") ==
+              "d x=" + value + (exact.empty() ? "" : "<" + exact + ">") + "@-" + ago + "; ");
     RC_ASSERT(points_of(R"([{"n": "x", "v": )" + value + R"(, "t": -)" + ago + "}]") == expected);
     RC_ASSERT(points_of("x value=" + value + " " + time_ms) == expected);
   }));

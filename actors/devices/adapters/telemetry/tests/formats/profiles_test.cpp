@@ -50,7 +50,6 @@ TEST_CASE("profiles: a Zigbee2MQTT friendly name becomes a device ID") {
   CHECK(published("zigbee2mqtt/Tür", R"({"contact":false})") == "T~c3~bcr contact=0; ");
   CHECK(published("zigbee2mqtt/a/b/availability", R"({"state":"offline"})") == "a.b online=0; ");
   CHECK(published("zigbee2mqtt/a/availability", "online") == "a online=1; ");
-  CHECK(published("zigbee2mqtt/" + std::string(101, 'n'), R"({"x":1})") == " x!device_invalid; ");
   CHECK(published("zigbee2mqtt/" + std::string(100, 'n'), R"({"x":1})") == std::string(100, 'n') + " x=1; ");
   CHECK(published("zigbee2mqtt/a", "").empty());
 }
@@ -116,4 +115,28 @@ TEST_CASE("profiles: an invalid entry is quoted with its cause") {
     CHECK(message.find(cause) != std::string::npos);
   }
   CHECK(published("", "", std::vector<std::string>(65, "tasmota")) == "there may be at most 64 profiles");
+}
+
+TEST_CASE("profiles: a name that is too long for an ID is shortened, and stays distinct") {
+  const auto profiles = parse_profiles({"zigbee2mqtt"}).value();
+  const auto id_of = [&](const std::string& name) { return match_topic(profiles, "zigbee2mqtt/" + name)->device; };
+  const std::string name = "Датчик температуры кухня";
+  CHECK(id_of(name).size() == 100);
+  CHECK(id_of(name).starts_with("~d0~94~d0~b0"));
+  CHECK(id_of(name) != id_of(name + "2"));
+  CHECK(id_of(name + "/availability") == id_of(name));
+  CHECK(id_of(std::string(100, 'n')) == std::string(100, 'n'));
+  CHECK(published("zigbee2mqtt/" + name, R"({"x":1})") == id_of(name) + " x=1; ");
+}
+
+TEST_CASE("profiles: only a vendor's availability message reports that a device is offline") {
+  const auto profiles = parse_profiles({"tasmota", "zigbee2mqtt", "shelly"}).value();
+  const auto is_offline = [&](const char* topic, const char* payload) {
+    return reports_offline(match_topic(profiles, topic).value(), payload);
+  };
+  CHECK(is_offline("tele/a/LWT", "Offline"));
+  CHECK(is_offline("zigbee2mqtt/a/availability", R"({"state":"offline"})"));
+  CHECK(is_offline("shellies/a/online", "false"));
+  CHECK_FALSE(is_offline("tele/a/LWT", "Online"));
+  CHECK_FALSE(is_offline("stat/a/POWER", "OFF"));
 }

@@ -16,13 +16,17 @@ inline std::string shortest(double value) {
   return {digits.data(), std::to_chars(digits.begin(), digits.end(), value).ptr};
 }
 
-/// Records `DEVICE SERIES=VALUE; ` for a point, with `@SECONDS` relative to `arrival` if they differ, and
+/// Records `DEVICE SERIES=VALUE; ` for a point, with `<EXACT>` if it has one and `@SECONDS` relative to `arrival` if they differ, and
 /// `DEVICE SERIES!CODE; ` for a rejection.
 struct recording_sink final : point_sink {
   std::string points, messages;
+  bool text = false;
 
-  void point(std::string_view device, std::string_view series, timestamp time, double value) override {
+  bool keeps_text() const override { return text; }
+  void point(std::string_view device, std::string_view series, const reading& point) override {
+    const auto& [time, has_time, value, exact] = point;
     points.append(device).append(" ").append(series).append("=").append(shortest(value));
+    if (!exact.empty()) points.append("<").append(exact).append(">");
     const auto offset_us = (time.ns / 1000) - (arrival.ns / 1000);
     if (time != arrival) points += "@" + shortest(static_cast<double>(offset_us) / 1e6);
     points += "; ";
@@ -43,6 +47,14 @@ inline recording_sink record(std::string_view payload, std::string_view device =
     sink.messages += parsed.error().message;
   }
   return sink;
+}
+
+/// With a sink that keeps text.
+inline std::string text_points_of(std::string_view payload, const payload_context& context = {"d", arrival}) {
+  recording_sink sink;
+  sink.text = true;
+  const auto parsed = parse_payload({}, payload, context, sink);
+  return parsed ? sink.points : parsed.error().code;
 }
 
 inline std::string points_of(std::string_view payload, std::string_view device = "d") {

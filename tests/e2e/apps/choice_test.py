@@ -107,6 +107,9 @@ class choice_test(AppCase):
         self.addCleanup(node.close)
         self.assertIn("mock_payments", run_node(node, "--check").stderr)
         self.assertIn("node.toml:1: [shop] has no effect", run_node(choose(node, "chat"), "--check").stderr)
+        for table, warns in (('duplicates = "last"', False), ('profiles = ["tasmota"]', True)):
+            node.config = self.file(f"[ingestion]\n{table}\n", "node.toml")
+            self.assertEqual("[ingestion] has no effect" in run_node(node, "--check").stderr, warns)
         node.start()
         self.assertNotIn("mock_payments", json.dumps(node.request("GET", "/readyz").json))
         self.assertEqual(node.request("GET", "/api/sagas", headers=bearer("bvd_ZGVmYXVsdC9h.secret")).status, 401)

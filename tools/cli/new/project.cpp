@@ -69,6 +69,11 @@ result<project_files> make_project(const project_wish& wish) {
     for (const std::uint64_t file : {1U, 2U})  // `capnp id` also sets the highest bit
       own = replaced(std::move(own), fmt::format("@0xe7a1c0de0000000{};", file),
                      fmt::format("@0x{:016x};", (wish.contract_id + file - 1) | (std::uint64_t{1} << 63)));
+#ifndef BV_WITH_DEVICES
+    // This program would reject the table.
+    if (const auto table = own.find("\n[ingestion]"); table != own.npos)
+      own.erase(table, own.find("\n\n", table) + 1 - table);
+#endif
     const bool is_hidden = path == "gitignore" || path == "luarc.json";
     made[is_hidden ? "." + path : path] = replaced(std::move(own), "my_project", is_code ? in_code : wish.name);
   }

@@ -142,10 +142,12 @@ void reader::read_tables(const toml::table& root) {
   for (const auto& [name, node] : root) {
     const auto* const known = find(name.str());
     if (!known) {
-      if (std::ranges::count(unused_tables, name.str(), &config::table::name) > 0)
-        warn_unused(std::string(name.str()), place(name.source()));
-      else
+      // New projects have these rules before they host the application. Only profiles ask for something to happen.
+      const bool is_dormant = name.str() == "ingestion" && node.is_table() && !node.as_table()->contains("profiles");
+      if (std::ranges::count(unused_tables, name.str(), &config::table::name) == 0)
         problems.push_back(unknown_table(name.str(), place(name.source())));
+      else if (!is_dormant)
+        warn_unused(std::string(name.str()), place(name.source()));
       continue;
     }
     const auto* const table = node.as_table();

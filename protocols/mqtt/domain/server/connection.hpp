@@ -162,6 +162,7 @@ class connection final : private broker_client {
   void submit_message(broker::message message, std::uint16_t packet_id, const ticket& waiter);
   ticket add_message_response(packet_type type, std::uint16_t packet_id, const message_view& message);
   void publish_unacknowledged(const message_view& message, route to);
+  void serve_and_publish(const message_view& message, const ticket& waiter);
   void publish_exactly_once(const message_view& message, route to, const ticket& waiter);
   void record_served(const broker::message& message, const ticket& waiter);
   void on_release(std::uint16_t packet_id);

@@ -104,7 +104,8 @@ bool connection::has_all_deliveries(const subscriber& target) {
 void connection::propose_deliveries() {
   auto& queue = subscriber_->queue;
   if (!session().persistent || is_proposing_ || congested_ || (queue.empty() && !session().diverted)) return;
-  auto slots = free_slots(stored_window_max);
+  // Deliveries stay in memory, so they get only a little ahead of the client's window.
+  auto slots = free_slots(std::min(stored_window_max, 4 * out_.window()));
   if (slots == 0) return;
   if (queue.empty()) {
     if (!out_.has_unsent()) propose(*subscriber_, broker::fetch{.count = static_cast<std::uint16_t>(slots)});

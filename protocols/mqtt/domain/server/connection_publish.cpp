@@ -61,8 +61,20 @@ void connection::on(const publish_packet& packet) {
     return close(reason::receive_maximum_exceeded, "more than 1,024 messages are unacknowledged");
   const auto waiter = add_message_response(type, packet.packet_id, message);
   if (message.qos == 2) return publish_exactly_once(message, permitted_route_, waiter);
+  if (permitted_route_ == route::both && protocol_ == version::v5) return serve_and_publish(message, waiter);
   if (permitted_route_ != route::broker) access_->handle(message, {}, await(waiter));
   if (permitted_route_ != route::service) submit_message(copy_of(message), 0, waiter);
+}
+
+/// A failure code means that no subscriber got the message. The two commits run in parallel, so only a rejection that
+/// comes at once can prevent the delivery. A later one is reported by the reason string alone.
+void connection::serve_and_publish(const message_view& message, const ticket& waiter) {
+  const auto is_decided = std::make_shared<std::atomic<bool>>(false);
+  access_->handle(message, {}, [is_decided, done = await(waiter)](verdict outcome) {
+    if (is_failure(outcome.code) && !outcome.temporary && is_decided->exchange(true)) outcome.code = reason::success;
+    done(std::move(outcome));
+  });
+  if (!is_decided->exchange(true)) submit_message(copy_of(message), 0, waiter);
 }
 
 void connection::submit_message(broker::message message, std::uint16_t packet_id, const ticket& waiter) {

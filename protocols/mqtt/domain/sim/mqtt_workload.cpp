@@ -130,7 +130,7 @@ class mqtt_workload final : public sim::workload {
     if (message.retain) return;  // in the order of their topics, and possibly also as they come
     if (message.qos == 2 && !received.exactly_once.insert(payload).second)
       env_.breach(delivered_once.name, name + " received \"" + payload + "\" twice");
-    if (!is_new || shared) return;
+    if (!is_new || shared || received.is_late) return;  // its first message may be a publisher's repetition
     const auto sender = payload.substr(0, payload.rfind(' '));
     const auto number = std::stoull(payload.substr(sender.size()));
     const bool is_will = sender.starts_with("will ");

@@ -125,19 +125,21 @@ class jwt_test(BrokerCase):
 
     def test_a_qos_2_command_whose_identifier_exceeds_the_quota_is_sent_again_and_acts_once(self) -> None:
         credential, update = self.qos_2_writer("full")
-        client, size = self.persistent("full", **credential), 0
+        client = self.persistent("full", **credential)
         for packet_id in range(1000, 1032):
             client.send_publish("users/full/a", qos=2, packet_id=packet_id)
             client.expect(Type.PUBREC)
         client.send_publish(update, '{"name": "A"}', 2, packet_id=1032)
         self.assertEqual(client.expect(Type.PUBREC).code, 0)
-        for bit in reversed(range(17)):  # fills the quota to the last byte
-            size += (client.publish("users/full/big", bytes(size + (1 << bit)), retain=True).code == 0) << bit
+        filters = [f"users/full/{number}/".ljust(400, "x") for number in range(300)]
+        self.assertIn(0x97, client.subscribe(*filters))
+        client.unsubscribe(filters[0])
+        self.assertIn(1, client.subscribe(*(filters[0].ljust(size, "x") for size in range(1000, 399, -1))))  # fills the quota to the last byte
         client.send_publish(update, '{"name": "B"}', 2, packet_id=2000)
         self.assertEqual(client.wait_closed().code, 0x97)
         client = self.persistent("full", **credential)
         client.publish(update, '{"name": "C"}')
-        client.publish("users/full/big", retain=True)
+        client.unsubscribe(filters[1])
         self.assertEqual(client.publish(update, '{"name": "B"}', 2, packet_id=2000, duplicate=True).code, 0)
         self.assertEqual(self.product_version("full"), 4)
 
@@ -167,11 +169,11 @@ class jwt_test(BrokerCase):
         root = self.persistent("anns", password=self.keys["root"])
         self.assertEqual((root.connack.session_present, pending(root), ann.wait_closed().code), (False, [], 0x8E))
 
-    def test_a_principal_without_any_stores_at_most_128_kib(self) -> None:
+    def test_a_principal_without_any_has_128_kib_for_retained_messages_and_as_much_for_sessions(self) -> None:
         greedy, root = self.client(password=self.node.key("greedy", "--role", "member")), self.client(password=self.keys["root"])
         codes = [greedy.publish(f"users/greedy/{number}", bytes(40_000), retain=True).code for number in range(4)]
         self.assertEqual(codes, [0, 0, 0, 0x97])
-        self.assertIn(0x97, greedy.subscribe(*(f"users/greedy/{number}/" + "x" * 1000 for number in range(20))))
+        self.assertIn(0x97, greedy.subscribe(*(f"users/greedy/{number}/" + "x" * 1000 for number in range(130))))
         self.assertEqual([root.publish("large", bytes(200_000), retain=True).code, root.publish("large", retain=True).code], [0, 0])
         self.assertEqual(greedy.publish("users/greedy/0", retain=True).code, 0)
         self.assertEqual(greedy.publish("users/greedy/3", bytes(30_000), retain=True).code, 0)

@@ -68,7 +68,7 @@ void tenant_broker::on_progress(partition_link& link) {
   if (failed_) return;
   while (links_.size() < store(main_partition).partitions()) add_link();
   if ((!was_loaded_ || !waiting_for_load_.empty()) && loaded()) {
-    if (!std::exchange(was_loaded_, true)) maintain();  // before any client resumes a session that is over a limit
+    if (!std::exchange(was_loaded_, true)) on_first_load();
     for (const auto connection : std::exchange(waiting_for_load_, {}))
       if (auto* const client = find_client(connection)) client->on_broker_loaded();
   }
@@ -79,6 +79,15 @@ void tenant_broker::on_progress(partition_link& link) {
   peers_.advance();
   retained_.advance(false);
   host_.wake();
+}
+
+void tenant_broker::on_first_load() {
+  maintain();  // before any client resumes a session that is over a limit
+  const auto& main = store(main_partition);
+  if (main.partitions() < env_.options.partitions && (main.epoch() > 0 || main.is_partitioned()))
+    env_.warn(
+        "[mqtt] partitions has no effect on a tenant that has had a session", {},
+        "the tenant " + tenant_ + " has " + std::to_string(main.partitions()) + "; raise it with `bv mqtt partitions`");
 }
 
 void tenant_broker::on_result(const ticket& waiter, const operation_result& result) {
@@ -116,6 +125,7 @@ void tenant_broker::on_forwarded(broker::forwarded_batch batch) {
 
 void tenant_broker::flush() {
   if (failed_) return;
+  peers_.advance();  // a record's last events do not report progress
   peers_.flush();
   for (const auto& link : links_) link->flush();
 }

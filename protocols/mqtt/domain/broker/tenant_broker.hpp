@@ -72,6 +72,7 @@ class tenant_broker final : private partition_link::owner {
   void on_other_tenant(std::string_view tenant) override { host_.follow(tenant); }
 
   void add_link();
+  void on_first_load();
   void maintain();
   [[nodiscard]] broker_client* find_client(std::uint64_t connection) const;
 

@@ -26,7 +26,7 @@ struct State $Bv.doc("The device and its twin.")
     $Bv.route(method = "GET", path = "/api/bv/devices/{id}") $Bv.scope("devices:read")
     $Bv.grants(role = "device", scopes = ["devices:read", "devices:report", "mqtt:connect", "mqtt:publish", "mqtt:subscribe"])
     $Bv.grants(role = "device_gateway", scopes = ["devices:read:any", "devices:report:any", "mqtt:connect", "mqtt:publish:any", "mqtt:subscribe:any"])
-    $Bv.grants(role = "staff", scopes = ["devices:read:any", "devices:write:any"]) {
+    $Bv.grants(role = "staff", scopes = ["devices:read:any", "devices:write:any", "mqtt:inspect"]) {
   principal @0 :Text $Bv.owner $Bv.doc("The principal that the device's credentials act as.");
   name @1 :Text;
   group @2 :Text $Bv.doc("Empty if the device is in no group.");

@@ -6,6 +6,7 @@ foreach name, suites : {
   'limits_test': ['bare'],
   'messages_test': ['bare'],
   'nodes_test': ['bare'],
+  'operate_test': ['bare'],
   'permissions_test': ['bare'],
   'reports_test': ['bare'],
   'served_wills_test': [],

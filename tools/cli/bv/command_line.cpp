@@ -124,6 +124,7 @@ int run_command_line(int count, char** words, const command_line& shown, program
   add_client_commands(app, call);
   add_schedule_commands(app, call);
   add_connector_commands(app, call);
+  add_mqtt_commands(app, call);
   add_contracts_commands(app, call);
   add_repl_command(app, call);
   add_sdk_commands(app, call.of, add_connection_options, call.run);

@@ -8,4 +8,5 @@ cli_sources += files(
   'manual/man_page.cpp', 'manual/outline.cpp', 'manual/shell_completion.cpp', 'manual/wrong_command.cpp',
   'testing/test_command.cpp',
   'service/notify_socket.cpp', 'service/service_report.cpp',
+  'mqtt_command.cpp',
 )

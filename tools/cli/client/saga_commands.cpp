@@ -17,20 +17,6 @@ namespace json = boost::json;
 
 constexpr std::size_t page_rows_max = 100;  ///< the contract's
 
-/// A page, after `cursor`.
-result<json::object> ask_page(rpc::node_client& node, const schema::query_contract& query, json::object parameters,
-                              const client_manner& how) {
-  BV_ASSIGN(auto message, schema::to_message(query.parameters(), json::serialize(parameters)));
-  BV_ASSIGN(const auto told, rpc::answer_to<bytes>(
-                                 [&](rpc::answer_handler<bytes> answer) {
-                                   node.ask_query(how.query_tenant, query.name(), std::move(message),
-                                                  std::move(answer));
-                                 },
-                                 how.timeout));
-  BV_ASSIGN(const auto text, schema::to_json(query.answer(), told));
-  return json::parse(text).as_object();
-}
-
 /// False also if the saga cannot be read.
 bool is_not_started(rpc::node_client& node, const std::string& id, const client_manner& how) {
   const auto entity = rpc::find_entity(node, how.tenant, "saga/" + id);
@@ -44,6 +30,19 @@ bool is_not_started(rpc::node_client& node, const std::string& id, const client_
 }
 
 }  // namespace
+
+result<json::object> ask_page(rpc::node_client& node, const schema::query_contract& query,
+                              const json::object& parameters, const client_manner& how) {
+  BV_ASSIGN(auto message, schema::to_message(query.parameters(), json::serialize(parameters)));
+  BV_ASSIGN(const auto told, rpc::answer_to<bytes>(
+                                 [&](rpc::answer_handler<bytes> answer) {
+                                   node.ask_query(how.query_tenant, query.name(), std::move(message),
+                                                  std::move(answer));
+                                 },
+                                 how.timeout));
+  BV_ASSIGN(const auto text, schema::to_json(query.answer(), told));
+  return json::parse(text).as_object();
+}
 
 result<json::array> query_rows(rpc::node_client& node, std::string_view query_name, json::object parameters,
                                std::size_t count_max, const client_manner& how) {

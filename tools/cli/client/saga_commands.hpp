@@ -12,6 +12,10 @@
 
 namespace bv::tools {
 
+/// One response of a query.
+result<boost::json::object> ask_page(rpc::node_client& node, const schema::query_contract& query,
+                                     const boost::json::object& parameters, const client_manner& how);
+
 /// Up to `count_max` rows of a list query that has `limit`, `cursor`, `items` and `nextCursor`. All rows of a query
 /// that has only `items`.
 result<boost::json::array> query_rows(rpc::node_client& node, std::string_view query_name,

@@ -11,6 +11,11 @@ constexpr std::size_t listed_filters_max = 10, listed_groups_max = 1000;
 /// What a page with a filter examines.
 constexpr std::size_t filtered_sessions_max = 4096;
 
+clients::list_mqtt_clients with_sorted_principals(clients::list_mqtt_clients query) {
+  std::ranges::sort(query.principal);
+  return query;
+}
+
 void add_subscriptions(clients::mqtt_client& client, const broker::session& session) {
   client.subscriptions += static_cast<std::uint32_t>(session.subscriptions.size());
   client.queued += static_cast<std::uint64_t>(std::ranges::count_if(session.deliveries, needs_message));
@@ -50,7 +55,7 @@ result<std::uint64_t> count_stored(const runtime::projection_view& rows, const b
 
 client_list::client_list(tenant_broker& broker, std::string_view tenant, clients::list_mqtt_clients query)
     : tenant_(tenant),
-      query_(std::move(query)),
+      query_(with_sorted_principals(std::move(query))),
       examined_max_(query_.queued ? filtered_sessions_max : query_.limit + 1) {
   add_from_memory(broker);
   const auto& main = broker.store(main_partition);
@@ -68,7 +73,8 @@ client_list::client_list(tenant_broker& broker, std::string_view tenant, clients
 
 bool client_list::is_wanted(const broker::session& session) const {
   return session.client_id > query_.cursor.value_or("") && session.client_id.starts_with(query_.prefix.value_or("")) &&
-         (!query_.principal || session.principal == *query_.principal) && (!query_.connected || session.lease != 0);
+         (!query_.connected || session.lease != 0) &&
+         (query_.principal.empty() || std::ranges::binary_search(query_.principal, session.principal));
 }
 
 bytes client_list::key_prefix(std::string_view partition) const {
@@ -112,7 +118,7 @@ void client_list::add_from_memory(tenant_broker& broker) {
 result<void> client_list::add_parked(const runtime::projection_view& rows, std::uint16_t partition) {
   const auto prefix = key_prefix(partition_id(partition));
   const auto first = std::max(query_.prefix.value_or(""), query_.cursor ? *query_.cursor + '\0' : "");
-  const auto count_max = query_.principal ? filtered_sessions_max : examined_max_;
+  const auto count_max = query_.principal.empty() ? examined_max_ : filtered_sessions_max;
   std::size_t count = 0;
   return rows.scan_first(
       prefix + row_key::session(first), prefix + row_key::session(query_.prefix.value_or("") + '\xFF'), false,

@@ -32,7 +32,7 @@ struct MqttGroup $Bv.doc("A shared subscription.") {
 struct ListMqttClients $Bv.doc("The MQTT sessions by client ID, with their backlogs. A filtered page can be empty before the last one.")
     $Bv.route(method = "GET", path = "/api/bv/mqtt/clients") $Bv.scope("mqtt:inspect") $Bv.answers("MqttClientsPage") $Bv.rejects([.mqttNotServed]) {
   prefix @0 :Text $Bv.optional $Bv.maxLength(256) $Bv.doc("Only client IDs that start with this.") $Bv.example("\"sensor-\"");
-  principal @1 :Text $Bv.optional $Bv.maxLength(256) $Bv.doc("Only the sessions of this principal.");
+  principal @1 :List(Text) $Bv.maxLength(200) $Bv.doc("Only the sessions of these principals.");
   connected @2 :Bool $Bv.doc("Only connected clients.");
   queued @3 :Bool $Bv.doc("Only sessions with a backlog.");
   cursor @4 :Text $Bv.optional $Bv.maxLength(256) $Bv.doc("The nextCursor of the previous page.");

@@ -295,6 +295,48 @@ groups:
             If it is an incoming connector, read its dead letters from the broker.
             See docs/operating/troubleshooting.md.
 
+      - alert: BitVelocityMqttPartitionNearLimit
+        expr: max by (job) (bv_mqtt_state_bytes) / (20 * 1024 * 1024) > 0.8
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          runbook_url: "{{ $externalLabels.bitvelocity_docs }}docs/operating/runbooks.md#bitvelocitymqttpartitionnearlimit"
+          summary: An MQTT partition uses {{ $value | humanizePercentage }} of its memory for sessions
+          description: Raise the number of partitions before connections are rejected. See docs/operating/mqtt.md.
+
+      - alert: BitVelocityMqttPartitionFull
+        expr: sum by (job) (increase(bv_mqtt_partition_full_total[10m])) > 0
+        labels: {severity: critical}
+        annotations:
+          runbook_url: "{{ $externalLabels.bitvelocity_docs }}docs/operating/runbooks.md#bitvelocitymqttpartitionfull"
+          summary: A full MQTT partition rejects connections
+          description: Raise the number of partitions. See docs/operating/mqtt.md.
+
+      # Every node that serves a tenant counts the same drops, so these two rules do not sum over nodes.
+      - alert: BitVelocityMqttQueueDrops
+        expr: max by (job) (increase(bv_mqtt_queue_drops_total[1h])) > 0
+        labels: {severity: warning}
+        annotations:
+          runbook_url: "{{ $externalLabels.bitvelocity_docs }}docs/operating/runbooks.md#bitvelocitymqttqueuedrops"
+          summary: MQTT queues dropped messages in the last hour
+          description: Find the backlogs with `bv mqtt clients --queued`. See docs/operating/mqtt.md.
+
+      - alert: BitVelocityMqttMessagesNotRetained
+        expr: max by (job) (increase(bv_mqtt_messages_not_retained_total[1h])) > 0
+        labels: {severity: warning}
+        annotations:
+          runbook_url: "{{ $externalLabels.bitvelocity_docs }}docs/operating/runbooks.md#bitvelocitymqttmessagesnotretained"
+          summary: MQTT messages were delivered but not retained in the last hour
+          description: A publisher has exceeded its quota. The log names the topics. See docs/operating/mqtt.md.
+
+      - alert: BitVelocityMqttSessionsDiscarded
+        expr: max by (job) (increase(bv_mqtt_sessions_discarded_total[1h])) > 0
+        labels: {severity: warning}
+        annotations:
+          runbook_url: "{{ $externalLabels.bitvelocity_docs }}docs/operating/runbooks.md#bitvelocitymqttsessionsdiscarded"
+          summary: MQTT sessions were ended with their queues in the last hour
+          description: The log names each client and the limit that it exceeded. See docs/operating/mqtt.md.
+
       - alert: BitVelocityHandlerUnavailable
         expr: bv_warning{code="handler_unavailable"} == 1
         for: 1m

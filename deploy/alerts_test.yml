@@ -158,6 +158,34 @@ tests:
           - {labels: '{alertname="BitVelocityConnectorDeadLetters", connector="outgoing"}', value: 1}
           - {labels: '{alertname="BitVelocityConnectorRejections", connector="incoming"}', value: 1}
 
+  - name: each MQTT limit has one alert, however many nodes report it  # `job` names the situation
+    interval: 1m
+    input_series:
+      - {series: 'bv_mqtt_state_bytes{job="at 80 %", instance="a"}', values: 16777216x90}
+      - {series: 'bv_mqtt_state_bytes{job="at 80 %", instance="b"}', values: 16777216x90}
+      - {series: 'bv_mqtt_state_bytes{job="a short peak", instance="a"}', values: 0x84 20000000x5}
+      - {series: 'bv_mqtt_state_bytes{job="crowded", instance="a"}', values: 16777217x90}
+      - {series: 'bv_mqtt_state_bytes{job="crowded", instance="b"}', values: 16777217x90}
+      - {series: 'bv_mqtt_partition_full_total{job="full", instance="a"}', values: 0x84 3x5}
+      - {series: 'bv_mqtt_partition_full_total{job="full", instance="b"}', values: 0x84 1x5}
+      - {series: 'bv_mqtt_partition_full_total{job="over", instance="a"}', values: 0x69 3x20}
+      - {series: 'bv_mqtt_queue_drops_total{job="dropping", instance="a"}', values: 0x39 1x50}
+      - {series: 'bv_mqtt_queue_drops_total{job="dropping", instance="b"}', values: 0x39 1x50}
+      - {series: 'bv_mqtt_queue_drops_total{job="over", instance="a"}', values: 0x19 1x70}
+      - {series: 'bv_mqtt_messages_not_retained_total{job="over quota", instance="a"}', values: 0x39 1x50}
+      - {series: 'bv_mqtt_messages_not_retained_total{job="over", instance="a"}', values: 0x19 1x70}
+      - {series: 'bv_mqtt_sessions_discarded_total{job="slow client", instance="a"}', values: 0x39 1x50}
+      - {series: 'bv_mqtt_sessions_discarded_total{job="over", instance="a"}', values: 0x19 1x70}
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing", alertname=~"BitVelocityMqtt.*"})
+        eval_time: 90m
+        exp_samples:
+          - {labels: '{alertname="BitVelocityMqttPartitionNearLimit", job="crowded"}', value: 1}
+          - {labels: '{alertname="BitVelocityMqttPartitionFull", job="full"}', value: 1}
+          - {labels: '{alertname="BitVelocityMqttQueueDrops", job="dropping"}', value: 1}
+          - {labels: '{alertname="BitVelocityMqttMessagesNotRetained", job="over quota"}', value: 1}
+          - {labels: '{alertname="BitVelocityMqttSessionsDiscarded", job="slow client"}', value: 1}
+
   - name: backups alert if they keep failing or lagging on any node, or are overdue on all nodes
     interval: 1m
     input_series:

@@ -38,7 +38,7 @@ class metrics_test(unittest.TestCase):
     def test_every_metric_is_in_the_guide(self):
         collector = SpanCollector()
         self.addCleanup(collector.close)
-        node = self.node(BV_TRACING_OTLP_ENDPOINT=collector.url)
+        node = self.node(BV_TRACING_OTLP_ENDPOINT=collector.url, BV_MQTT_ENABLED="true")
         self.assertTrue(add_item(node, "ann", "ann-1").ok)
         eventually("all has been looked at", lambda: "bv_disk_free_bytes" in text_of(node))
         answer = node.request("GET", "/metrics")

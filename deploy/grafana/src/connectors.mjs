@@ -46,6 +46,24 @@ export default dashboard("Connectors and devices", {
       "rejected": rate("bv_mqtt_connections_rejected_total", JOB),
       "closed by the node": rate("bv_mqtt_connections_failed_total", JOB),
     }),
+    // Every node that serves a tenant reports the same sessions, queues and losses.
+    graph("MQTT sessions and retained messages", "short", {
+      "sessions": `max(bv_mqtt_sessions{${JOB}})`,
+      "retained messages": `max(bv_mqtt_retained_messages{${JOB}})`,
+    }),
+    graph("MQTT memory and disk", "bytes", {
+      "sessions of the fullest partition (limit: 20 MiB)": `max(bv_mqtt_state_bytes{${JOB}})`,
+      "queues in memory": `max(bv_mqtt_queue_bytes{${JOB}})`,
+      "queues on disk": `max(bv_mqtt_stored_queue_bytes{${JOB}})`,
+    }),
+    graph("MQTT messages lost at a limit", "ops", {
+      "dropped by a queue": `max(${rate("bv_mqtt_queue_drops_total", JOB, "instance")})`,
+      "not retained": `max(${rate("bv_mqtt_messages_not_retained_total", JOB, "instance")})`,
+    }),
+    graph("MQTT clients at a limit", "ops", {
+      "rejected by a full partition": rate("bv_mqtt_partition_full_total", JOB),
+      "sessions discarded": `max(${rate("bv_mqtt_sessions_discarded_total", JOB, "instance")})`,
+    }),
     graph("Telemetry points", "ops", {
       "HTTP": rate("bv_telemetry_http_points_accepted_total", JOB),
       "MQTT": rate("bv_telemetry_mqtt_points_accepted_total", JOB),

@@ -11,8 +11,8 @@ endif
 test('web lint', python, args: [files('lint.py'), web_files.full_path() + '.p/tree', web_tools, grafana_packages],
   depends: [web_files, web_test_modules, grafana_modules], suite: 'tidy', timeout: 400)
 
-foreach name : ['console', 'console_cluster', 'console_connectors', 'console_disk', 'console_entities', 'console_models', 'console_regions', 'console_sagas',
-                'console_schedules', 'console_simulator', 'console_tracing']
+foreach name : ['console', 'console_cluster', 'console_connectors', 'console_disk', 'console_entities', 'console_models', 'console_mqtt', 'console_regions',
+                'console_sagas', 'console_schedules', 'console_simulator', 'console_tracing']
   test('web ' + name, node, args: [web_runner, files(name + '_test.ts')], kwargs: web_test,
     suite: web_suites + (name in ['console', 'console_models'] ? [] : ['browser']))
 endforeach

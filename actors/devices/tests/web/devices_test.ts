@@ -5,6 +5,7 @@ import type { Locator, Page } from "playwright-core";
 import type { AlertRule, Device, Fleet } from "../../../../protocols/web/shared/client";
 import { button, command, fill, markup, row } from "../../../../tests/web/harness/desk_steps";
 import { api, eventually, judge, startShop, visit, visitAs } from "../../../../tests/web/harness/browser";
+import { connectMqtt, servesMqtt } from "../../../../tests/web/harness/mqtt";
 
 const node = await startShop("dev", { BV_NODE_SAMPLE_DATA: "false" });
 const page = await visit(node, "/devices");
@@ -202,4 +203,29 @@ test("with logins, each role is offered what it may do", async () => {
   await button(admin, /^New token/).click();
   await button(admin, "Generate").click();
   assert.match(await admin.getByRole("textbox", { name: "Token" }).inputValue(), /^bvd_/);
+});
+
+test("a device shows whether it is connected, on its page and in the fleet", async () => {
+  const secured = await startShop("jwt", { BV_NODE_SAMPLE_DATA: "false", ...servesMqtt });
+  const admin = await visitAs(secured, "admin@example.com", ["admin"], "/devices");
+  for (const id of ["fridge", "boiler"]) {
+    await admin.goto("/devices");
+    await command(button(admin, "Register device"), { "Device ID": id });
+  }
+  await button(admin, "New token boiler").click();
+  await button(admin, "Generate").click();
+  const token = await admin.getByRole("textbox", { name: "Token" }).inputValue();
+  const staff = await visitAs(secured, "staff@example.com", ["staff"], "/devices/fleet/boiler");
+  await staff.getByText("Not connected over MQTT").waitFor();
+
+  const client = await connectMqtt(secured, "any-client-id", token);
+  await staff.getByText("Connected", { exact: true }).waitFor();
+  await judge(staff, "devices-connected");
+  await admin.goto("/devices");
+  await row(admin, "boiler").getByText("Connected").waitFor();
+  assert.equal(await row(admin, "fridge").getByText("Connected").count(), 0);
+  await judge(admin, "devices-fleet-connected");
+
+  client.close();
+  await staff.getByText("Not connected over MQTT").waitFor();
 });

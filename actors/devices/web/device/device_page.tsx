@@ -12,6 +12,7 @@ import { groupAddress } from "../addresses";
 import { AlertList } from "../alerts/alerts";
 import { RuleList } from "../alerts/rules";
 import { Telemetry } from "../charts/telemetry";
+import { ConnectionStatus } from "../connections";
 import { DeviceFields, typedDevice } from "../fleet/device_fields";
 import { can } from "../permissions";
 import { useChanges } from "../../../../protocols/web/shared/refresh";
@@ -28,6 +29,7 @@ const Summary = ({ id, device }: { id: string; device: Device.State }): JSX.Elem
     {device.group && <span>Group <Link href={groupAddress(device.group)}>{device.group}</Link></span>}
     {device.tags.map((tag) => <Badge key={tag}>{tag}</Badge>)}
     {device.disabled && <Badge tone="warn">Disabled</Badge>}
+    <ConnectionStatus device={id} />
   </div>
 );
 

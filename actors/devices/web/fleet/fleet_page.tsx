@@ -12,6 +12,7 @@ import type { AskOptions, Fleet } from "../../../../protocols/web/shared/client"
 import { node } from "../../../../protocols/web/shared/node";
 import { type Outcome, useAnswer } from "../../../../protocols/web/shared/use_answer";
 import { deviceAddress, idHint, idPattern } from "../addresses";
+import { useConnections } from "../connections";
 import { Ago } from "../format";
 import { chip } from "../icons";
 import { can } from "../permissions";
@@ -51,12 +52,12 @@ async function readFleet(wanted: Fleet.ListBvDevices, signal: AbortSignal): Prom
   return { ok: true, value: { ...page.value, items: page.value.items.map((row) => ({ ...row, lastSeenAt: times.get(row.id) })) } };
 }
 
-const DeviceRow = ({ device, group }: { device: Row; group: string }): JSX.Element => (
+const DeviceRow = ({ device, group, connected }: { device: Row; group: string; connected: boolean }): JSX.Element => (
   <tr>
     <td class="roomy"><Link href={deviceAddress(device.id)}>{device.name || device.id}</Link>{device.name && <p class="muted">{device.id}</p>}</td>
     <td>{group}</td>
     <td>{device.tags.length > 0 && <div class="row badges">{device.tags.map((tag) => <Badge key={tag}>{tag}</Badge>)}</div>}</td>
-    <td class="muted">{device.lastSeenAt ? <Ago at={device.lastSeenAt} /> : "No telemetry"}</td>
+    <td class="muted">{device.lastSeenAt ? <Ago at={device.lastSeenAt} /> : "No telemetry"} {connected && <Badge tone="good">Connected</Badge>}</td>
     <td>
       {device.disabled ? <Badge tone="warn">Disabled</Badge>
         : device.openAlerts > 0 ? <Badge tone="bad">{some(device.openAlerts, "open alert")}</Badge> : <span class="muted">No alerts</span>}
@@ -77,6 +78,7 @@ export function FleetPage(): JSX.Element {
   const query = useQuery(), groups = useGroups(), group = query.get("group");
   const wanted = { q: query.get("text") || undefined, group: group || undefined, alerting: useChoice("show", filters) === "alerting", cursor: query.get("cursor") || undefined };
   const fleet = useAnswer((signal) => readFleet(wanted, signal), [wanted], true), totals = fleet.value;
+  const connections = useConnections(fleet.value?.items.map(({ id }) => id) ?? []);
   usePolling(fleet, pollMs);
   usePolling(groups, 5 * pollMs);
   return (
@@ -96,7 +98,7 @@ export function FleetPage(): JSX.Element {
         <Loaded from={fleet}>
           {(page) => Number(page.devices) === 0 ? <NoDevices /> : (
             <List label="Devices" heads={["Device", "Group", "Tags", "Last seen", "Status"]} of={page} icon={chip} none="No device matches the filters.">
-              {(device) => <DeviceRow key={device.id} device={device} group={groupName(groups.value, device.group)} />}
+              {(device) => <DeviceRow key={device.id} device={device} group={groupName(groups.value, device.group)} connected={!!connections?.has(device.id)} />}
             </List>
           )}
         </Loaded>

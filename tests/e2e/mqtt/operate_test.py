@@ -101,7 +101,7 @@ class sessions_in_memory_test(OperatorCase):
         packet = client.wait_closed()
         self.assertEqual((packet.type, packet.code), (Type.DISCONNECT, ADMINISTRATIVE_ACTION))
         self.assertEqual(self.ids(prefix="removed"), ["removed-not"])
-        self.assertIn("session_unknown", self.bv("remove", "removed", code=1).stderr)
+        self.assertIn("no session has the client ID 'removed'", self.bv("remove", "removed", code=1).stderr)
         neighbour.ping()
         self.assertFalse(self.persistent("removed").connack.session_present)
 

@@ -135,7 +135,7 @@ result<bench_result> run_fleet_sessions(const bench_options& options) {
     BV_TRY(load.run(options.seconds / 2, pid));
     readings.points.emplace_back(sessions, load.cpu_us_per_message);
   }
-  BV_TRY(publish_all(port, 1, 1, "on", false, [](auto) { return device_topic(0, "twin/desired"); }));
+  BV_TRY(publish_all(port, 1, 1, "on", false, [](auto) { return device_topic(0, "commands/run"); }));
   BV_TRY(receive_all(port, device_connect(0), 1));
   const auto growth = [](const curve& cost) {
     return cost.points.back().second / std::max(cost.points.front().second, 1e-9);

@@ -112,6 +112,7 @@ broker::session& session_store::insert(broker::session stored) {
   auto& session = sessions_[stored.number];
   BV_ASSERT(session.number == 0, "two MQTT sessions have one number");
   session = std::move(stored);
+  by_number_[session.number] = &session;
   if (session.companion_of != 0)
     companions_[session.companion_of] = session.number;
   else
@@ -130,6 +131,7 @@ void session_store::erase(broker::session& session) {
     companions_.erase(session.companion_of);
   else
     by_client_id_.erase(session.client_id);
+  by_number_.erase(session.number);
   sessions_.erase(std::uint64_t{session.number});
 }
 
@@ -179,8 +181,8 @@ const broker::session* session_store::find_session(std::string_view client_id) c
 }
 
 const broker::session* session_store::find_session(std::uint64_t number) const {
-  const auto found = sessions_.find(number);
-  return found == sessions_.end() ? nullptr : &found->second;
+  const auto found = by_number_.find(number);
+  return found == by_number_.end() ? nullptr : found->second;
 }
 
 bool session_store::has_received(std::uint64_t sequence) const {

@@ -168,6 +168,7 @@ class session_store {
 
   // Derived from the above.
   std::map<std::uint64_t, std::uint64_t> companions_;
+  std::unordered_map<std::uint64_t, broker::session*> by_number_;
   std::unordered_map<std::string_view, broker::session*> by_client_id_;
   std::set<std::pair<timestamp, std::uint64_t>> session_deadlines_;
   std::set<std::pair<timestamp, std::string>> retained_deadlines_;

@@ -85,8 +85,8 @@ void session_store::transition::end_what_is_due() {
 }
 
 operation_result session_store::transition::perform(const broker::operation& operation) {
-  const auto found = store_.sessions_.find(operation.session);
-  auto* const named = found == store_.sessions_.end() ? nullptr : &found->second;
+  const auto found = store_.by_number_.find(operation.session);
+  auto* const named = found == store_.by_number_.end() ? nullptr : found->second;
   auto* const current = named && named->epoch == operation.epoch ? named : nullptr;
   auto* const connected = current && current->lease != 0 ? current : nullptr;
   const auto act = overloaded{

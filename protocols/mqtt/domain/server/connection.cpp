@@ -45,6 +45,11 @@ connection::~connection() {
 }
 
 void connection::wake() {
+  may_deliver_ = true;
+  request_flush();
+}
+
+void connection::request_flush() {
   if (!std::exchange(awake_, true)) host_.wake(id_);
 }
 
@@ -71,7 +76,7 @@ void connection::receive(bytes_view data) {
     input_ += data;
     input_.erase(0, input_.size() - parse(input_).size());
   }
-  wake();
+  request_flush();
 }
 
 void connection::end_input() {
@@ -128,7 +133,7 @@ bool connection::dispatch(bytes_view data, bool is_connect) {
 void connection::on(const ping_packet&) { append_packet(out_.data(), packet_type::pingresp, {}); }
 
 void connection::take_output(bytes& into) {
-  check_credential();
+  if (!out_.data().empty()) check_credential();
   const bool was_full = !out_.has_room();
   into.clear();
   if (!out_.data().empty()) into.swap(out_.data());
@@ -139,15 +144,15 @@ void connection::take_output(bytes& into) {
 }
 
 void connection::flush() {
-  check_credential();
   if (phase_ == phase::open) send_responses();
-  if (has_whole_packet_ && has_capacity()) {
+  if (has_whole_packet_ && has_capacity() && check_credential()) {
     input_.erase(0, input_.size() - parse(input_).size());
     if (phase_ == phase::open) send_responses();
   }
   // A client that has sent CONNECT and more before closing gets its packets processed.
   if (input_ended_ && !has_whole_packet_ && !in_service_) end_session(true);
-  if (phase_ == phase::open) deliver();
+  if (phase_ == phase::open && may_deliver_) deliver();
+  may_deliver_ = false;
   release_if_empty(input_);
   host_.buffers().account(peer_.prefix, accounted_bytes_, input_.size() + out_.size_bytes());
   awake_ = false;
@@ -222,7 +227,7 @@ void connection::settle(const ticket& waiter, const verdict& outcome) {
   if (waiting.detail.empty()) waiting.detail = outcome.detail;
   waiting.temporary = waiting.temporary || outcome.temporary;
   --waiting.waits;
-  wake();
+  request_flush();
 }
 
 void connection::on_result(const ticket& waiter, const operation_result& result) {
@@ -258,6 +263,7 @@ void connection::send_responses() {
 
 void connection::send_response(response& next) {
   const auto code = static_cast<reason>(next.codes[0]);
+  may_deliver_ = may_deliver_ || next.size_bytes == 0;  // retained messages wait for their SUBACK
   const auto properties = explains_ ? out_.explanation(next.detail) : bytes{};
   if (next.type == packet_type::suback || next.type == packet_type::unsuback)
     return append_filter_ack(out_.data(), next.type, next.packet_id, next.codes, protocol_, properties);

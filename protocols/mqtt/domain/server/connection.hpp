@@ -114,7 +114,9 @@ class connection final : private broker_client {
   };
 
   // connection.cpp
+  /// Asks for a flush() that also looks for messages to the client.
   void wake();
+  void request_flush();
   /// Closes the connection if its credential has ended.
   bool check_credential();
   bytes_view parse(bytes_view input);
@@ -251,7 +253,7 @@ class connection final : private broker_client {
   version protocol_ = version::v3_1_1;
   phase phase_ = phase::awaiting_connect;
   bool explains_ = true;  ///< reason strings in acknowledgements
-  bool awake_ = false, heard_ = false, input_ended_ = false;
+  bool awake_ = false, may_deliver_ = false, heard_ = false, input_ended_ = false;
   bool has_whole_packet_ = false;                                           ///< in `input_`, while that is paused
   bool congested_ = false, in_service_ = false, awaits_companion_ = false;  ///< each pauses the input
   bool is_bridge_ = false;

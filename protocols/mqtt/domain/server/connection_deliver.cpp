@@ -162,6 +162,7 @@ void connection::save_sent() {
 }
 
 void connection::on(const ack_packet& packet) {
+  may_deliver_ = true;
   if (packet.type == packet_type::pubrel) return on_release(packet.packet_id);
   auto* const sent = out_.find_sent(packet.packet_id);
   if (!sent) {

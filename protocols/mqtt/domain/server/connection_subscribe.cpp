@@ -95,6 +95,7 @@ void connection::start(const broker::subscription& subscription, const ticket& w
 void connection::on_unsubscribed(const broker::subscription& subscription) {
   scans_.erase(subscription.filter);
   access_->stop(subscription.filter);
+  wake();
 }
 
 void connection::start_service(const broker::subscription& subscription, const ticket& waiter) {

@@ -15,19 +15,21 @@ server::server(server_environment env, server_counters& counts)
 }
 
 std::uint64_t server::add(connection& client) {
-  connections_[++last_id_] = &client;
+  ++last_id_;
+  connections_[last_id_] = by_id_[last_id_] = &client;
   counts_.connections_open.set(connections_.size());
   return last_id_;
 }
 
 void server::remove(std::uint64_t id) {
   connections_.erase(id);
+  by_id_.erase(id);
   counts_.connections_open.set(connections_.size());
 }
 
 void server::run(std::uint64_t id, const connection_handle::job& job) {
-  const auto found = connections_.find(id);
-  if (found != connections_.end() && !found->second->closed()) job(*found->second);
+  const auto found = by_id_.find(id);
+  if (found != by_id_.end() && !found->second->closed()) job(*found->second);
 }
 
 tenant_broker& server::broker_of(const std::string& tenant) {
@@ -62,7 +64,7 @@ void server::schedule_flush() {
 void server::flush() {
   flush_scheduled_ = false;
   for (const auto id : std::exchange(awake_, {}))
-    if (const auto found = connections_.find(id); found != connections_.end()) found->second->flush();
+    if (const auto found = by_id_.find(id); found != by_id_.end()) found->second->flush();
   for (const auto& [tenant, broker] : tenants_) broker->flush();
 }
 

@@ -58,6 +58,7 @@ class server {
   std::shared_ptr<const connection_handle::runner> runner_;
   std::map<std::string, std::unique_ptr<tenant_broker>> tenants_;
   std::map<std::uint64_t, connection*> connections_;
+  std::unordered_map<std::uint64_t, connection*> by_id_;  ///< the same; a search of the tree misses the cache
   std::vector<std::pair<std::string, std::function<void(tenant_broker*)>>> waiting_for_brokers_;
   std::vector<std::uint64_t> awake_;
   std::uint64_t last_id_ = 0;

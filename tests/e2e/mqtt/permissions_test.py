@@ -148,6 +148,13 @@ class jwt_test(BrokerCase):
         gateway = self.client(password=self.node.key("zigbee", "--role", "device_gateway"))
         self.assertEqual([gateway.publish("bridge/devices", payload, retain=True).code for payload in ("x" * 200_000, "")], [0, 0])
 
+    @needs_apps
+    def test_a_message_that_telemetry_rejects_reaches_no_subscriber(self) -> None:
+        watcher = self.subscriber("devices/unwritable/#", password=self.keys["root"])
+        client = self.client(password=self.scoped("mqtt:connect", "mqtt:publish:any"))
+        self.assertEqual([client.publish("devices/unwritable/telemetry", '{"t": 1}', qos).code for qos in (1, 2)], [0x87] * 2)
+        self.assertEqual(pending(watcher), [])
+
     def test_the_broadcast_command_needs_its_own_scope(self) -> None:
         def status(topic: str, name: str) -> int:
             return int(self.node.request("POST", "/api/actors/bv_broker/main/broadcast", {"topic": topic}, headers=bearer(self.keys[name])).status)

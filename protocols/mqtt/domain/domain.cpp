@@ -32,8 +32,8 @@ std::vector<runtime::retention_rule> retention_rules(const runtime::settings&) {
 std::unique_ptr<runtime::query_handler> make_client_query(common::view_handle rows) {
   return std::make_unique<common::query_of<clients::list_mqtt_clients, clients::mqtt_clients_page>>(
       std::move(rows), [](const auto&...) -> result<clients::mqtt_clients_page> {
-        return common::rejected("mqtt_not_served",
-                                "this node does not serve MQTT; ask one that has [mqtt] enabled = true");
+        return common::unknown("mqtt_not_served",
+                               "this node does not serve MQTT; ask one that has [mqtt] enabled = true");
       });
 }
 

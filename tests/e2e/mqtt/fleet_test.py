@@ -9,7 +9,7 @@ from typing import Any
 from broker_case import BrokerCase, metric, numbers, pending, receive_texts, start_cluster, texts
 from bv_node import Node, eventually
 from mqtt_client import NO_RETAINED, Client
-from mqtt_packets import V5, V311, Type, Will, ack_packet, connect_packet, frame, prefixed, publish_packet
+from mqtt_packets import V5, V311, Type, Will, ack_packet, connect_packet, frame, prefixed, publish_packet, subscribe_packet
 from ports import free_ports
 
 
@@ -49,10 +49,26 @@ class stored_test(BrokerCase):
         device = self.persistent("device")
         self.assertEqual((device.connack.session_present, device.expect(Type.PUBREL).packet_id), (True, released.packet_id))
         messages = pending(device)
-        self.assertEqual([(each.packet_id, each.duplicate) for each in messages[:2]], [(unreceived.packet_id, True), (unacknowledged.packet_id, True)])
+        self.assertEqual([(each.packet_id, each.duplicate) for each in messages[:2]],
+                         [(unreceived.packet_id, True), (unacknowledged.packet_id, True)])
         self.assertEqual(texts(messages), ["unreceived", *numbers(100)])
         self.assertEqual({tuple(each.properties["subscription_ids"]) for each in messages}, {(7,)})
         eventually("the stored queue is empty", lambda: metric(node, "stored_queue_bytes") == 0)
+
+    def test_a_stored_backlog_survives_a_changed_subscription_and_precedes_its_retained_message(self) -> None:
+        node = self.start_own_node()
+        for name in ("same", "lowered", "removed"):
+            self.offline_session(name, "setting")
+        wait_until_parked(node)
+        self.offline_session("in-memory", "setting")
+        self.publish_all("setting", numbers(200), retain=True)
+        for name, qos in (("in-memory", 1), ("same", 1), ("lowered", 0), ("removed", None)):
+            with self.subTest(name):
+                client = self.persistent(name, receive_maximum=5)
+                client.unsubscribe("setting") if qos is None else client.subscribe("setting", options=qos)
+                messages = pending(client)
+                self.assertEqual([each.text for each in messages if not each.retain], numbers(200))
+                self.assertEqual([each.retain for each in messages[200:]], [] if qos is None else [True])
 
     def test_the_backlog_of_a_slow_consumer_and_of_an_absent_group_moves_to_the_disk_and_back(self) -> None:
         node = self.start_own_node(BV_MQTT_ALL_QUEUES_BYTES_MAX=20_000)
@@ -84,6 +100,12 @@ class stored_test(BrokerCase):
         seen: set[str] = set()
         while len(seen) < len(topics):
             seen.add(slow.receive().topic)
+
+    def test_a_subscription_gets_the_first_retained_message_from_its_own_batch(self) -> None:
+        self.start_own_node()
+        client = self.client()
+        client.send(publish_packet(V5, "first", "kept", retain=True) + subscribe_packet(V5, 1, ("first",), 1))
+        self.assertEqual((client.expect(Type.SUBACK).codes, texts(pending(client))), ([1], ["kept"]))
 
     def test_the_packet_limit_can_be_raised(self) -> None:
         node = self.start_own_node(BV_MQTT_PACKET_SIZE_BYTES_MAX=8_000_000, BV_MQTT_PARTITIONS=4)

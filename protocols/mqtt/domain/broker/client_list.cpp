@@ -40,14 +40,13 @@ result<std::uint64_t> count_stored(const runtime::projection_view& rows, const b
   BV_ASSIGN(const auto stored, rows.get(prefix + queue_key));
   const auto queue = row_from<queue_row>(stored);
   std::uint64_t count = 0;
-  const auto add = [&](const bytes& stream_key, std::uint64_t next) -> result<void> {
+  const auto add = [&](const bytes& stream_key, const stream_position& position) -> result<void> {
     BV_ASSIGN(const auto header, rows.get(prefix + stream_key));
-    const auto stream = row_from<stream_row>(header);
-    count += stream.end - std::clamp(next, stream.first, stream.end);
+    count += position.count_in(row_from<stream_row>(header));
     return {};
   };
-  if (queue.spill_stream != 0) BV_TRY(add(row_key::spill_stream(queue.spill_stream), 0));
-  for (const auto& [filter, next] : queue.next) BV_TRY(add(row_key::filter_stream(filter), next));
+  if (queue.spill_stream != 0) BV_TRY(add(row_key::spill_stream(queue.spill_stream), {}));
+  for (const auto& [filter, position] : queue.positions) BV_TRY(add(row_key::filter_stream(filter), position));
   return count;
 }
 

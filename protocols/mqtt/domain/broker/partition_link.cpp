@@ -100,15 +100,18 @@ void partition_link::report(const broker::notice& notice) {
   auto& counts = around_.counts;
   const auto warn = [&](counter& total, std::string_view message, std::string_view why) {
     total.add(notice.count);
-    around_.env.warn(message, notice.name, why);
+    around_.env.warn(message, {}, std::string(why) + notice.name);
   };
   switch (notice.kind) {
     case broker::notice_kind::queue_full:
-      return warn(counts.queue_drops, "a queue dropped its oldest messages", "[mqtt] queue_bytes_max");
+      return warn(counts.queue_drops, "a queue dropped its oldest messages",
+                  "[mqtt] queue_bytes_max, for the filter or client ID ");
     case broker::notice_kind::queue_age:
-      return warn(counts.queue_drops, "a queue dropped its oldest messages", "[mqtt] queue_age_s_max");
+      return warn(counts.queue_drops, "a queue dropped its oldest messages",
+                  "[mqtt] queue_age_s_max, for the filter or client ID ");
     case broker::notice_kind::not_retained:
-      return warn(counts.not_retained, "a message was delivered but not retained", "its publisher's quota of 128 KiB");
+      return warn(counts.not_retained, "a message was delivered but not retained",
+                  "its publisher's quota of 128 KiB, for the topic ");
     default: return counts.expired.add(notice.count);
   }
 }

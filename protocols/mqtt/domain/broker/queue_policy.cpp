@@ -12,6 +12,7 @@ constexpr std::size_t member_window_max = 128;
 /// A group fetches so many messages when its backlog is half as long.
 constexpr std::uint16_t group_fetch_count = 512;
 constexpr std::size_t spill_bytes_max = std::size_t{512} << 10U;
+constexpr duration acknowledgement_time = std::chrono::seconds{30};
 /// If a step had no effect, it is proposed again after this time.
 constexpr duration examine_again_delay = std::chrono::seconds{5};
 
@@ -168,7 +169,9 @@ class surveyor {
     if (queued) sizes_.push_back({target.queue_bytes, &target, nullptr});
     if (session.persistent && home.store->rows()) {
       if (queued && should_spill(*queued, target.queue_bytes)) spill(target);
-      if (sent && target.client && !limit_of(*sent, 0, true).empty()) stalled_.push_back(session.number);
+      // A client that has just resumed its session needs time to acknowledge what is repeated.
+      const bool had_time = now_ - session.changed_at > std::min(options_.queue_age_max, acknowledgement_time);
+      if (sent && target.client && had_time && !limit_of(*sent, 0, true).empty()) stalled_.push_back(session.number);
     } else {
       auto limit = queued ? limit_of(*queued, target.queue_bytes, session.persistent) : "";
       if (sent && limit.empty()) limit = limit_of(*sent, 0, true);

@@ -205,11 +205,13 @@ struct Spill {
   remainingThrough @3 :UInt64;
 }
 struct Fetch {
-  # Copies the oldest messages of a stored queue to the log, and assigns them. The decision fills the last two fields.
+  # Copies the oldest messages of a stored queue to the log, and assigns them. The decision fills `entries` and
+  # `exhausted`.
   group @0 :Text;
   count @1 :UInt16;
   entries @2 :List(Entry);
   exhausted @3 :Bool;
+  through @4 :UInt64;         # later messages stay, unless they were sent before; 0 for no limit
 }
 struct Offer { entries @0 :List(Entry); }  # retained messages for a persistent session
 struct Park {}

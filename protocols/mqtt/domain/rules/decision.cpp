@@ -33,10 +33,11 @@ filter_shapes& shapes_of(partition_state& partition, row_map& rows) {
 }
 
 /// As the router combines the subscriptions of a session.
-bool choose_delivery(const broker::session& session, broker::entry& entry, std::span<const std::string_view> filters) {
+bool choose_delivery(const broker::session& session, broker::entry& entry,
+                     std::span<const stored_queues::source> sources) {
   auto& [stored, delivery] = entry;
-  for (const auto filter : filters) {
-    const auto* const subscription = session.subscriptions.find(filter);
+  for (const auto& [filter, position] : sources) {
+    const auto* const subscription = position->ended ? &*position->ended : session.subscriptions.find(filter);
     if (!subscription || (subscription->no_local && stored.sender == session.number)) continue;
     delivery.qos = std::max(delivery.qos, std::min(subscription->qos, stored.message.qos));
     delivery.retain = delivery.retain || (stored.message.retain && subscription->retain_as_published);
@@ -124,11 +125,12 @@ void decision::perform(broker::operation operation) {
   operation.added = false;
   const auto* const session = apply(std::move(operation)).opened;
   if (!session || !is_spilled(*session)) return;
-  // Retained messages that are still to be sent precede the queue, but not its repeated deliveries.
-  const auto has_scan = [](const broker::subscription& subscription) { return subscription.retained_through != 0; };
-  const auto count =
-      std::ranges::any_of(session->subscriptions, has_scan) ? 0 : std::min(first_fetch_count, session->receive_max);
-  if (count > 0) add({session->number, session->epoch, broker::fetch{.count = static_cast<std::uint16_t>(count)}});
+  broker::fetch first{.count = std::min(first_fetch_count, session->receive_max)};
+  // Retained messages that are still to be sent precede what came after their subscription.
+  for (const auto& subscription : session->subscriptions)
+    if (subscription.retained_through != 0 && (first.through == 0 || subscription.retained_through < first.through))
+      first.through = subscription.retained_through;
+  add({session->number, session->epoch, std::move(first)});
 }
 
 void decision::relay(broker::sequenced message) { add({.action = broker::relayed{std::move(message)}}); }
@@ -227,7 +229,8 @@ std::optional<reason> decision::prepare(const broker::operation& operation, brok
   if (const auto found = store_.groups().find(action.group); found != store_.groups().end()) {
     // For a group, the node names the diversion whose queue in memory it found empty.
     if (found->second.queued_through != operation.epoch) return reason::unspecified_error;
-    queues_.take(queue, action.group, action, [](broker::entry&, std::span<const std::string_view>) { return true; });
+    queues_.take(queue, action.group, action,
+                 [](broker::entry&, std::span<const stored_queues::source>) { return true; });
     return std::nullopt;
   }
   const auto& session = *session_of(operation);
@@ -243,11 +246,12 @@ void decision::on_route_changed(const broker::session& session, std::string_view
     if (!added && !store_.groups().contains(filter)) queues_.close(row_key::group_queue(filter));
   } else if (session.diverted) {
     const auto queue = row_key::session_queue(session.number);
-    added ? queues_.join(queue, filter, session.quota) : queues_.leave(queue, filter);
+    added ? queues_.join(queue, filter, session.quota)
+          : queues_.leave(queue, session.client_id, *session.subscriptions.find(filter));
   }
 }
 
-void decision::on_session_ended(const broker::session& session) {
+void decision::on_session_ending(const broker::session& session) {
   if (session.diverted) queues_.close(row_key::session_queue(session.number));
 }
 
@@ -261,7 +265,7 @@ std::vector<broker::event> decision::finish(bool is_timer) && {
   const bool changes_routes = !routes.empty() || sweeps_;
   if (changes_routes) ++totals_.route_change;
   if (event_.enables_rows || totals_ != store_.rows()) event_.rows = totals_;
-  change_.finish();
+  change_.take_row_state();
 
   std::vector<broker::event> events;
   if (has_originals_ && store_.is_partitioned())

@@ -77,7 +77,7 @@ class decision final : private store_observer {
 
   void on_message(const broker::message& message, const message_origin& origin) override;
   void on_route_changed(const broker::session& session, std::string_view filter, bool added) override;
-  void on_session_ended(const broker::session& session) override;
+  void on_session_ending(const broker::session& session) override;
   void on_parked(const broker::session& session) override;
 
   const session_store& store_;

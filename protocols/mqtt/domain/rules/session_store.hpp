@@ -51,7 +51,8 @@ struct operation_result {
   reason code = reason::success;
   const broker::session* opened = nullptr;  ///< after a successful `open`
   bool resumed = false;
-  std::uint64_t number = 0;  ///< the sequence number after a `send`, or the epoch after an `accompany`
+  std::uint64_t number =
+      0;  ///< the sequence number after a `send`, the epoch after an `accompany`, or what was fetched
 };
 
 /// Is told each change while a batch is applied. Its arguments are valid until the store removes them.
@@ -63,6 +64,8 @@ class store_observer {
   virtual void on_message(const broker::message&, const message_origin&) {}
   virtual void on_session_created(const broker::session&) {}
   virtual void on_disconnected(const broker::session&, reason) {}
+  /// Before its subscriptions are removed and its will is published.
+  virtual void on_session_ending(const broker::session&) {}
   virtual void on_session_ended(const broker::session&) {}
   virtual void on_subscribed(const broker::session&, const broker::subscription&) {}
   virtual void on_unsubscribed(const broker::session&, const broker::subscription&) {}
@@ -73,7 +76,7 @@ class store_observer {
   virtual void on_delivery_ended(const broker::session&, const broker::delivery&, bool /*returned*/) {}
   /// The group drops its unassigned messages up to this sequence number.
   virtual void on_group_trimmed(std::string_view /*filter*/, std::uint64_t /*through*/) {}
-  /// A subscription has become, or is no longer, one that is_routed().
+  /// A subscription is about to become, or to stop being, one that is_routed().
   virtual void on_route_changed(const broker::session&, std::string_view /*filter*/, bool /*added*/) {}
   /// A parked session is in memory again. Its subscriptions are not reported separately.
   virtual void on_restored(const broker::session&) {}

@@ -12,18 +12,20 @@ namespace {
 constexpr std::size_t copied_message_bytes_max = 512;
 /// What one fetch, or one step of removing messages, may read and write.
 constexpr std::size_t step_bytes_max = std::size_t{2} << 20U;
+constexpr std::ptrdiff_t ended_subscriptions_max = 1024;  ///< that one queue keeps messages of
 /// A stream of spilled messages grows towards lower indexes.
 constexpr std::uint64_t first_spill_index = std::uint64_t{1} << 40U;
 
 }  // namespace
 
-void add_notice(broker::applied& event, broker::notice_kind kind, std::string_view name) {
+void add_notice(broker::applied& event, broker::notice_kind kind, std::string_view name, std::uint64_t count) {
   constexpr std::size_t names_max = 16;
   auto& notices = event.notices;
   const auto found = std::ranges::find_if(notices, [&](const broker::notice& known) {
     return known.kind == kind && (known.name == name || notices.size() >= names_max);
   });
-  ++(found == notices.end() ? notices.emplace_back(broker::notice{kind, std::string(name)}) : *found).count;
+  auto& notice = found == notices.end() ? notices.emplace_back(broker::notice{kind, std::string(name)}) : *found;
+  notice.count += static_cast<std::uint32_t>(count);
 }
 
 message_row stored_queues::read(const stream_row& stream, std::uint64_t index) {
@@ -85,29 +87,49 @@ void stored_queues::change_route(std::string_view filter, bool added) {
 
 void stored_queues::join(const bytes& queue, std::string_view filter, const std::string& quota) {
   auto& stream = streams_[row_key::filter_stream(filter)];
-  if (!queues_[queue].next.emplace(filter, stream.end).second) return;
+  queues_[queue].positions.emplace(filter, stream_position{stream.end});
   if (stream.quota != quota) set_quota(stream, stream.readers == 0 ? quota : "");
   ++stream.readers;
   ++stream.at_end;
   ++totals_.readers;
 }
 
-void stored_queues::leave(const bytes& queue, std::string_view filter) {
-  auto& positions = queues_[queue].next;
-  const auto position = positions.find(filter);
-  if (position == positions.end()) return;
-  const auto key = row_key::filter_stream(filter);
+void stored_queues::remove_position(queue_row& queue, position_iterator position) {
+  const auto key = row_key::filter_stream(position->first);
   auto& stream = streams_[key];
-  count_reader(stream, position->second, false);
-  positions.erase(position);
+  count_reader(stream, position->second.next, false);
+  if (!position->second.ended) {
+    --stream.readers;
+    --totals_.readers;
+  }
+  queue.positions.erase(position);
+  trim(key);
+}
+
+void stored_queues::leave(const bytes& queue, std::string_view name, const broker::subscription& subscription) {
+  auto& stored = queues_[queue];
+  const auto has_ended = [](const auto& entry) { return entry.second.ended.has_value(); };
+  const auto [first, last] = stored.positions.equal_range(subscription.filter);
+  const auto found = std::find_if_not(first, last, has_ended);
+  if (found == last) return;
+  auto& stream = streams_[row_key::filter_stream(subscription.filter)];
+  const auto count = found->second.count_in(stream);
+  if (count == 0 || std::ranges::count_if(stored.positions, has_ended) >= ended_subscriptions_max) {
+    if (count > 0) add_notice(event_, broker::notice_kind::queue_full, name, count);
+    return remove_position(stored, found);
+  }
+  found->second.end = stream.end;
+  found->second.ended = {.qos = subscription.qos,
+                         .no_local = subscription.no_local,
+                         .retain_as_published = subscription.retain_as_published,
+                         .identifier = subscription.identifier};
   --stream.readers;
   --totals_.readers;
-  trim(key);
 }
 
 void stored_queues::close(const bytes& queue) {
   auto& stored = queues_[queue];
-  while (!stored.next.empty()) leave(queue, std::string(stored.next.begin()->first));
+  while (!stored.positions.empty()) remove_position(stored, stored.positions.begin());
   if (stored.spill_stream == 0) return;
   const auto key = row_key::spill_stream(std::exchange(stored.spill_stream, 0));
   auto& stream = streams_[key];
@@ -146,8 +168,7 @@ void stored_queues::enforce_limits(stream_row& stream, std::string_view filter) 
        ++count) {
     const auto first = read(stream, stream.first);
     auto why = lapse_of(first.entry.message);
-    const bool is_full =
-        (stream.size_bytes > totals_.queue_bytes && stream.first + 1 < stream.end) || exceeds_quota(stream, 0);
+    const bool is_full = stream.size_bytes > totals_.queue_bytes || exceeds_quota(stream, 0);
     if (!why && is_full) why = broker::notice_kind::queue_full;
     if (!why) return;
     remove_first(stream, first);
@@ -160,8 +181,10 @@ void stored_queues::append(const broker::message& message, const message_origin&
   if (message.qos == 0 || totals_.readers == 0) return;
   std::vector<std::pair<std::string, stream_row*>> targets;
   shapes_.for_each_candidate(message.topic, [&](std::string_view filter) {
-    if (auto& stream = streams_[row_key::filter_stream(filter)]; stream.readers > 0)
-      targets.emplace_back(filter, &stream);
+    if (auto& stream = streams_[row_key::filter_stream(filter)]; stream.readers > 0) {
+      if (size_bytes(message) <= totals_.queue_bytes) return void(targets.emplace_back(filter, &stream));
+      add_notice(event_, broker::notice_kind::queue_full, filter);  // it would only displace all others
+    }
   });
   if (targets.empty()) return;
   message_row row{.size_bytes = size_bytes(message), .entry = {{message, origin.sequence, origin.at, origin.sender}}};
@@ -196,8 +219,7 @@ void stored_queues::prepend(const bytes& queue, std::string_view name, const std
   for (auto entry = entries.rbegin(); entry != entries.rend(); ++entry) {
     const auto size = size_bytes(entry->message.message);
     auto why = lapse_of(entry->message);
-    if (!why && stream.size_bytes > 0 &&
-        (stream.size_bytes + size > totals_.queue_bytes || exceeds_quota(stream, size)))
+    if (!why && (stream.size_bytes + size > totals_.queue_bytes || exceeds_quota(stream, size)))
       why = broker::notice_kind::queue_full;
     if (why && entry->delivery.packet_id == 0)
       add_notice(event_, *why, name);
@@ -207,15 +229,16 @@ void stored_queues::prepend(const bytes& queue, std::string_view name, const std
 }
 
 struct stored_queues::stream_reader {
-  std::string_view filter;
+  position_iterator stored;
   stream_row* stream;
-  std::uint64_t position;
+  stream_position position;  ///< as it moves
   message_row next;
 };
 
 void stored_queues::take(const bytes& queue, std::string_view name, broker::fetch& request, const chooser& choose) {
   auto& stored = queues_[queue];
   const auto work_before = rows_.work_bytes();
+  const auto through = request.through == 0 ? UINT64_MAX : request.through;
   const auto has_room = [&] {
     return request.entries.size() < request.count && rows_.work_bytes() - work_before < step_bytes_max;
   };
@@ -229,6 +252,7 @@ void stored_queues::take(const bytes& queue, std::string_view name, broker::fetc
     auto& spilled = streams_[row_key::spill_stream(stored.spill_stream)];
     while (spilled.first < spilled.end && has_room()) {
       auto first = read(spilled, spilled.first);
+      if (first.entry.delivery.packet_id == 0 && first.entry.message.sequence > through) return;
       remove_first(spilled, first);
       add(std::move(first.entry));
     }
@@ -240,36 +264,39 @@ void stored_queues::take(const bytes& queue, std::string_view name, broker::fetc
   std::multimap<std::uint64_t, std::size_t> by_sequence;
   const auto look_ahead = [&](std::size_t index) {
     auto& reader = readers[index];
-    if (reader.position == reader.stream->end) return;
-    reader.next = read(*reader.stream, reader.position);
+    if (reader.position.count_in(*reader.stream) == 0) return;
+    reader.position.next = reader.position.first_in(*reader.stream);
+    reader.next = read(*reader.stream, reader.position.next);
     by_sequence.emplace(reader.next.entry.message.sequence, index);
   };
-  for (const auto& [filter, next] : stored.next)
-    if (auto& stream = streams_[row_key::filter_stream(filter)]; std::max(next, stream.first) < stream.end) {
-      readers.push_back({filter, &stream, std::max(next, stream.first), {}});
-      look_ahead(readers.size() - 1);
-    }
+  for (auto position = stored.positions.begin(); position != stored.positions.end(); ++position) {
+    readers.push_back({position, &streams_[row_key::filter_stream(position->first)], position->second, {}});
+    look_ahead(readers.size() - 1);
+  }
   // Looking ahead in many streams must not use up the step.
   for (bool is_first = request.entries.empty(); !by_sequence.empty() && (is_first || has_room()); is_first = false) {
     const auto sequence = by_sequence.begin()->first;
+    if (sequence > through) break;
     auto entry = entry_of(std::move(readers[by_sequence.begin()->second].next));
-    std::vector<std::string_view> filters;
+    std::vector<source> sources;
     while (!by_sequence.empty() && by_sequence.begin()->first == sequence) {
       const auto index = by_sequence.extract(by_sequence.begin()).mapped();
-      filters.push_back(readers[index].filter);
-      ++readers[index].position;
+      sources.emplace_back(readers[index].stored->first, &readers[index].position);
+      ++readers[index].position.next;
       look_ahead(index);
     }
-    if (choose(entry, filters)) add(std::move(entry));
+    if (choose(entry, sources)) add(std::move(entry));
   }
   request.exhausted = by_sequence.empty();
   if (request.exhausted) return close(queue);
-  for (const auto& reader : readers) {
-    const auto before = std::exchange(stored.next.find(reader.filter)->second, reader.position);
-    if (before == reader.position) continue;
-    count_reader(*reader.stream, before, false);
-    count_reader(*reader.stream, reader.position, true);
-    trim(row_key::filter_stream(reader.filter));
+  for (const auto& [position, stream, moved, next] : readers) {
+    if (moved.ended && moved.count_in(*stream) == 0) {
+      remove_position(stored, position);
+    } else if (const auto before = std::exchange(position->second.next, moved.next); before != moved.next) {
+      count_reader(*stream, before, false);
+      count_reader(*stream, moved.next, true);
+      trim(row_key::filter_stream(position->first));
+    }
   }
 }
 

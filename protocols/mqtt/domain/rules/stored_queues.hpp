@@ -14,13 +14,15 @@
 namespace bv::mqtt {
 
 /// Adds to the event's count of that kind and name.
-void add_notice(broker::applied& event, broker::notice_kind kind, std::string_view name);
+void add_notice(broker::applied& event, broker::notice_kind kind, std::string_view name, std::uint64_t count = 1);
 
 /// For one decision. A queue is named by its row's key.
 class stored_queues {
  public:
-  /// How a queue's owner wants a message that these of its filters have. False if it does not.
-  using chooser = std::function<bool(broker::entry&, std::span<const std::string_view> filters)>;
+  /// A stream in which a queue has found a message.
+  using source = std::pair<std::string_view, const stream_position*>;
+  /// How a queue's owner wants a message. False if it does not.
+  using chooser = std::function<bool(broker::entry&, std::span<const source>)>;
 
   /// All must outlive it.
   stored_queues(row_map& rows, broker::row_state& totals, row_cache<usage_row>& usage, filter_shapes& shapes,
@@ -31,7 +33,8 @@ class stored_queues {
   void change_route(std::string_view filter, bool added);
   /// From now on, the queue gets the messages of the filter.
   void join(const bytes& queue, std::string_view filter, const std::string& quota);
-  void leave(const bytes& queue, std::string_view filter);
+  /// The queue keeps what it has of the subscription, and gets no more. `name` is its owner's.
+  void leave(const bytes& queue, std::string_view name, const broker::subscription& subscription);
   /// Removes a queue with its messages.
   void close(const bytes& queue);
 
@@ -50,7 +53,9 @@ class stored_queues {
 
  private:
   struct stream_reader;
+  using position_iterator = decltype(queue_row::positions)::iterator;
 
+  void remove_position(queue_row& queue, position_iterator position);
   message_row read(const stream_row& stream, std::uint64_t index);
   /// With its contents.
   broker::entry entry_of(message_row row);

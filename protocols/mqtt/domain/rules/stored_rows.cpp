@@ -43,17 +43,20 @@ void from_row(bytes_view stored, message_row& row) {
 
 bytes to_row(const queue_row& row) {
   auto encoded = varints({row.spill_stream});
-  for (const auto& [filter, next] : row.next) {
+  for (const auto& [filter, position] : row.positions) {
     storage::put_prefixed(encoded, filter);
-    storage::put_varint(encoded, next);
+    storage::put_varint(encoded, position.next);
+    storage::put_prefixed(encoded, position.ended ? varints({position.end}) + broker::encode(*position.ended) : "");
   }
   return encoded;
 }
 
 void from_row(bytes_view stored, queue_row& row) {
   for (storage::decoder fields(read_varints(stored, {&row.spill_stream})); fields.ok && !fields.rest.empty();) {
-    auto& next = row.next[std::string(fields.prefixed())];
-    next = fields.varint();
+    auto& position = row.positions.emplace(fields.prefixed(), stream_position{})->second;
+    position.next = fields.varint();
+    const auto ended = fields.prefixed();
+    if (!ended.empty() && !broker::decode(read_varints(ended, {&position.end}), position.ended.emplace())) return;
   }
 }
 

@@ -14,8 +14,10 @@
 //   x                    the shapes of the filters
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -61,12 +63,12 @@ inline bytes due(timestamp at, bytes_view key) {
 struct stream_row {
   std::uint64_t number = 0, first = 0, end = 0, size_bytes = 0;
   std::uint64_t subscriptions = 0;  ///< that are routed, including those of sessions that are not diverted
-  std::uint64_t readers = 0;
-  std::uint64_t behind = 0;  ///< readers whose next message was dropped; they continue with the first
+  std::uint64_t readers = 0;        ///< that get new messages
+  std::uint64_t behind = 0;         ///< readers whose next message was dropped; they continue with the first
   std::uint64_t at_end = 0;
   std::string quota;  ///< of all its readers; empty if they differ
 
-  [[nodiscard]] bool is_unused() const { return first == end && subscriptions == 0 && readers == 0; }
+  [[nodiscard]] bool is_unused() const { return first == end && subscriptions == 0 && readers == 0 && behind == 0; }
 };
 
 struct message_row {
@@ -76,11 +78,24 @@ struct message_row {
   broker::entry entry;
 };
 
-struct queue_row {
-  std::uint64_t spill_stream = 0;                          ///< 0: it has none
-  std::map<std::string, std::uint64_t, std::less<>> next;  ///< by filter
+/// Where a queue stands in the stream of a filter.
+struct stream_position {
+  std::uint64_t next = 0;
+  /// Set once the subscription has ended. The queue keeps the messages before `end`, with its options.
+  std::optional<broker::subscription> ended = {};
+  std::uint64_t end = UINT64_MAX;
 
-  [[nodiscard]] bool is_unused() const { return spill_stream == 0 && next.empty(); }
+  [[nodiscard]] std::uint64_t first_in(const stream_row& stream) const { return std::max(next, stream.first); }
+  [[nodiscard]] std::uint64_t count_in(const stream_row& stream) const {
+    return std::max(first_in(stream), std::min(end, stream.end)) - first_in(stream);
+  }
+};
+
+struct queue_row {
+  std::uint64_t spill_stream = 0;                                      ///< 0: it has none
+  std::multimap<std::string, stream_position, std::less<>> positions;  ///< by filter; at most one has not ended
+
+  [[nodiscard]] bool is_unused() const { return spill_stream == 0 && positions.empty(); }
 };
 
 struct usage_row {

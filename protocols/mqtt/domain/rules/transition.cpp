@@ -12,8 +12,8 @@ namespace bv::mqtt {
 void session_store::apply(broker::applied& event, store_observer& observer) {
   transition change(*this, event, observer);
   change.begin();
+  change.take_row_state();  // first, so that an observer sees what earlier operations have added to the rows
   for (const auto& operation : event.batch.operations) change.step(operation);
-  change.finish();
 }
 
 void session_store::transition::begin() {
@@ -33,7 +33,7 @@ operation_result session_store::transition::step(const broker::operation& operat
   return result;
 }
 
-void session_store::transition::finish() {
+void session_store::transition::take_row_state() {
   if (event_.rows) store_.rows_ = event_.rows;
 }
 
@@ -116,7 +116,9 @@ operation_result session_store::transition::perform(const broker::operation& ope
       },
       [&](const broker::divert& action) { return divert(current, action); },
       [&](const broker::spill& action) { return spill(current, action); },
-      [&](const broker::fetch& action) { return fetch(connected, action); },
+      [&](const broker::fetch& action) {
+        return operation_result{.code = fetch(connected, action), .number = action.entries.size()};
+      },
       [&](const broker::park&) { return park(current); },
       [&](const broker::restore& action) { restore(action); },
       [&](const broker::relayed& action) { receive(action); },

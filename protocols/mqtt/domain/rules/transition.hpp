@@ -14,7 +14,8 @@ class session_store::transition {
   void begin();
   /// Applies the event's next operation.
   operation_result step(const broker::operation& operation);
-  void finish();
+  /// No operation depends on it.
+  void take_row_state();
 
   /// What exists, or ends with its connection, may use a reserve, so that clients can connect when the state is full.
   [[nodiscard]] bool has_room(std::string_view quota, std::size_t size_bytes, bool persistent) const;

@@ -73,6 +73,10 @@ operation_result session_store::transition::open(const broker::open& action) {
     store_.session_deadlines_.erase({deadline_of(*session), session->number});
     if (session->will && session->will->delay_seconds == 0) publish_will(*session);
     drop_will(*session);
+    // Its scans will read the current retained messages of another partition, so its whole queue must precede them.
+    for (auto& subscription : session->subscriptions)
+      if (subscription.retained_through != 0 && store_.is_partitioned())
+        subscription.retained_through = std::max(subscription.retained_through, store_.sequence_);
   } else {
     if (session) end_session(*session, reason::session_taken_over);
     if (action.resumes_only && !continues) return {reason::use_another_server};
@@ -142,6 +146,7 @@ void session_store::transition::drop_will(broker::session& session) {
 void session_store::transition::end_session(broker::session& session, reason why) {
   if (session.lease != 0) disconnect(session, why);
   store_.session_deadlines_.erase({deadline_of(session), session.number});
+  observer_.on_session_ending(session);
   while (!session.subscriptions.empty()) on(session, broker::remove_subscription{session.subscriptions.front().filter});
   if (session.will) publish_will(session);
   observer_.on_session_ended(session);

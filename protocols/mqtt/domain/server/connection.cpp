@@ -235,7 +235,8 @@ void connection::on_result(const ticket& waiter, const operation_result& result)
     if (waiter.slot == opening_session) return on_opened(result);
     if (waiter.slot == announcing_companion) return open_companion(result.number);
     if (waiter.slot == opening_companion) return on_companion_opened(result);
-    (waiter.slot == own_proposal ? is_proposing_ : companion_is_proposing_) = false;
+    (waiter.slot == companion_proposal ? companion_is_proposing_ : is_proposing_) = false;
+    if (waiter.slot == own_fetch && result.number == 0) has_stored_before_scans_ = false;
     return wake();
   }
   const auto& waiting = response_of(waiter);

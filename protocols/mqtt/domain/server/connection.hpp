@@ -110,6 +110,7 @@ class connection final : private broker_client {
     announcing_companion,
     opening_companion,
     own_proposal,
+    own_fetch,
     companion_proposal
   };
 
@@ -193,8 +194,11 @@ class connection final : private broker_client {
   // connection_deliver.cpp
   void on(const ack_packet& packet);
   void deliver();
-  void deliver_directly();
-  void propose_deliveries();
+  /// These two stop after that sequence number.
+  void deliver_directly(std::uint64_t through);
+  void propose_deliveries(std::uint64_t through);
+  /// Sends what was queued before the scans began. Returns whether nothing of it is left.
+  bool deliver_before_scans();
   void propose(const subscriber& target, broker::action action);
   /// Whether the deliveries that were spilled are all in the outbox. Otherwise it fetches them.
   bool has_all_deliveries(const subscriber& target);
@@ -261,6 +265,8 @@ class connection final : private broker_client {
   bool is_scanning_ = false;   ///< until the last retained message is sent, nothing else is
   bool was_diverted_ = false;  ///< until the last message of its stored queue is sent
   bool has_more_to_scan_ = false;
+  bool has_stored_before_scans_ = false;  ///< until a fetch has shown otherwise
+  std::size_t queued_before_scans_ = 0;   ///< of a session that is not persistent
 };
 
 }  // namespace bv::mqtt

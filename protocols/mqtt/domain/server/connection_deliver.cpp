@@ -64,11 +64,13 @@ std::size_t connection::free_slots(std::size_t window) const {
   return out_.has_room() ? out_.free_slots(one_each ? 1 : window) : 0;
 }
 
-void connection::deliver_directly() {
+void connection::deliver_directly(std::uint64_t through) {
   auto& queue = subscriber_->queue;
   if (queue.empty()) return;
   if (!session().persistent) {
     for (; !queue.empty() && free_slots(out_.window()) > 0; subscriber_->pop()) {
+      if (queued_before_scans_ == 0 && through != UINT64_MAX) return;
+      queued_before_scans_ -= std::min<std::size_t>(queued_before_scans_, 1);
       out_.add({queue.front().delivery(), queue.front().message});
       out_.send_waiting();
     }
@@ -78,6 +80,7 @@ void connection::deliver_directly() {
   auto slots = free_slots(out_.window());
   for (auto next = first_after(queue, sent_through_);
        next != queue.end() && next->qos == 1 && slots-- > 0 && out_.has_room(); ++next) {
+    if (next->message->sequence > through) break;
     out_.add({.delivery = next->delivery(), .message = next->message, .is_unsaved = true});
     out_.send_waiting();
     sent_through_ = next->message->sequence;
@@ -89,7 +92,8 @@ void connection::deliver_directly() {
 void connection::propose(const subscriber& target, broker::action action) {
   const bool is_own = &target == subscriber_;
   (is_own ? is_proposing_ : companion_is_proposing_) = true;
-  submit(target, std::move(action), {id_, 0, is_own ? own_proposal : companion_proposal});
+  const auto kind = std::holds_alternative<broker::fetch>(action) ? own_fetch : own_proposal;
+  submit(target, std::move(action), {id_, 0, is_own ? kind : companion_proposal});
 }
 
 bool connection::has_all_deliveries(const subscriber& target) {
@@ -101,26 +105,46 @@ bool connection::has_all_deliveries(const subscriber& target) {
 }
 
 /// One proposal is pending at a time, so the queue shows what is unassigned.
-void connection::propose_deliveries() {
+void connection::propose_deliveries(std::uint64_t through) {
   auto& queue = subscriber_->queue;
   if (!session().persistent || is_proposing_ || congested_ || (queue.empty() && !session().diverted)) return;
   // Deliveries stay in memory, so they get only a little ahead of the client's window.
   auto slots = free_slots(std::min(stored_window_max, 4 * out_.window()));
   if (slots == 0) return;
   if (queue.empty()) {
-    if (!out_.has_unsent()) propose(*subscriber_, broker::fetch{.count = static_cast<std::uint16_t>(slots)});
+    if (!out_.has_unsent())
+      propose(*subscriber_, broker::fetch{.count = static_cast<std::uint16_t>(slots), .through = through});
     return;
   }
   auto next = first_after(queue, sent_through_);
   if (session().diverted) save_sent();
-  if (next == queue.end() || (next->qos == 1 && store().rows() && !session().diverted)) return;
+  const auto end = first_after(queue, through);
+  if (next >= end || (next->qos == 1 && store().rows() && !session().diverted)) return;
   save_sent();
   broker::assign assignment;
-  for (std::size_t size = 0; next != queue.end() && slots-- > 0 && size < proposed_payload_bytes_max; ++next) {
+  for (std::size_t size = 0; next != end && slots-- > 0 && size < proposed_payload_bytes_max; ++next) {
     size += size_bytes(next->message->message) + 16 * size_bytes(assignment.deliveries.emplace_back(next->delivery()));
     assignment.cursor = next->message->sequence;
   }
   propose(*subscriber_, std::move(assignment));
+}
+
+bool connection::deliver_before_scans() {
+  auto through = UINT64_MAX - 1;
+  bool has_retained = false;
+  for (const auto& [filter, scan] : scans_) {
+    through = std::min(through, scan.stored_through);
+    has_retained = has_retained || !scan.cursor->at_end || !scan.page.empty();
+  }
+  if (!has_retained) return true;
+  deliver_directly(through);
+  auto& queue = subscriber_->queue;
+  if (!session().persistent) return queued_before_scans_ == 0 || queue.empty();
+  const auto next = first_after(queue, sent_through_);
+  if (next != queue.end() ? next->message->sequence > through : !session().diverted || !has_stored_before_scans_)
+    return true;
+  propose_deliveries(through);
+  return false;
 }
 
 void connection::deliver() {
@@ -130,12 +154,12 @@ void connection::deliver() {
   if (companion_ && companion_->session->diverted && !companion_is_proposing_ && out_.has_room() && !out_.has_unsent())
     propose(*companion_, broker::fetch{.count = stored_window_max});
   const bool may_continue = has_all_deliveries(*subscriber_);
-  if (may_continue && !scans_.empty()) deliver_retained();
+  if (may_continue && !scans_.empty() && deliver_before_scans()) deliver_retained();
   if (closed()) return;
   release_held();
   if (may_continue && !is_scanning_) {
-    deliver_directly();
-    propose_deliveries();
+    deliver_directly(UINT64_MAX);
+    propose_deliveries(UINT64_MAX);
   }
   deliver_pushed();
   save_progress();

@@ -1,5 +1,5 @@
-// The retained messages of new subscriptions, in the order of their topics and at the client's pace. Other messages wait
-// meanwhile, so that a retained message never follows a newer one.
+// The retained messages of new subscriptions, in the order of their topics and at the client's pace. They follow what was
+// queued before, and later messages wait meanwhile, so that a message never follows a newer one.
 #include <algorithm>
 
 #include "protocols/mqtt/domain/server/server.hpp"
@@ -17,6 +17,8 @@ void connection::start_scan(const broker::subscription& subscription, const tick
       retained_cursor{.from = subscription.retained_after.empty() ? "" : subscription.retained_after + '\0',
                       .at_end = reader.is_empty()});
   const bool is_ready = cursor->at_end || reader.is_ready();
+  if (scans_.empty()) queued_before_scans_ = subscriber_->queue.size();
+  has_stored_before_scans_ = true;
   scans_[subscription.filter] = {
       subscription.retained_through, subscription.retained_through, subscription.retained_after, cursor, {}, is_ready,
       store().rows().has_value()};

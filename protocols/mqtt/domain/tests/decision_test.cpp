@@ -76,6 +76,33 @@ TEST_CASE("broker rows: expired and old messages leave a queue, and the others s
   CHECK(noticed(f, broker::notice_kind::queue_age) == 1);
 }
 
+TEST_CASE("broker rows: a stored queue keeps the messages of a subscription that ends or gets QoS 0") {
+  partition_fixture f;
+  f.add_parked("a", {"t"});
+  f.add_parked("b", {"t"});
+  payloads expected;
+  for (int number = 0; number < 40; ++number) f.publish("t", expected.emplace_back(std::to_string(number)));
+  f.connect("a");
+  SUBCASE("unsubscribed") { f.act("a", broker::remove_subscription{"t"}); }
+  SUBCASE("QoS 0") { f.act("a", broker::add_subscription{{"t", 0}, 2}); }
+  f.publish("t", "not subscribed");
+  f.act("a", broker::add_subscription{{"t", 1}, 2});
+  f.publish("t", expected.emplace_back("subscribed again"));
+  CHECK(f.drain("b").size() == 42);
+  CHECK(f.drain("a") == payloads(expected.begin() + 16, expected.end()));  // the first connection has fetched 16
+  CHECK(f.count_rows('m') == 0);
+  CHECK(f.copy.rows()->readers == 0);
+}
+
+TEST_CASE("broker rows: a message that is larger than a queue displaces no other") {
+  partition_fixture f;
+  f.queue_bytes = 1024;
+  f.add_parked("a", {"a"});
+  for (const auto& payload : {bytes("small"), bytes(2000, 'x')}) f.publish("a", payload);
+  CHECK(f.drain("a") == payloads{"small"});
+  CHECK(noticed(f, broker::notice_kind::queue_full) == 1);
+}
+
 TEST_CASE("broker rows: a parked session publishes its delayed will, and leaves no row when it expires") {
   partition_fixture f;
   f.connect("a", "ada", broker::will{{"status", "gone"}, 60});

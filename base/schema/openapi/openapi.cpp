@@ -95,8 +95,8 @@ class document {
     responses["304"] = reference_to("responses", "NotModified");
     add_failures(responses, {"400 Invalid", "401 Unauthenticated", "403 Forbidden", "429 Overloaded", "503 Unavailable",
                              "504 TimedOut"});
-    // What the path names may not exist, or not be fit for the question.
-    if (names_something) add_failures(responses, {"404 NotFound", "409 Conflict"});
+    // What the path names may not exist, or not be fit for the question. A declared rejection can have either status.
+    if (names_something || !query.rejections().empty()) add_failures(responses, {"404 NotFound", "409 Conflict"});
     auto operation = described(query.name(), "queries", query.doc());
     add_rejections(operation, query.rejections());
     operation["parameters"] = std::move(parameters);

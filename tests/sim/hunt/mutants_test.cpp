@@ -32,7 +32,7 @@ const std::set<std::string_view> invariants{
     "chat_removals_finish", "chat_direct_notified_once", "schedules_fire_once", "traces_connected",
     "follower_consistent", "losses_reported", "fence_holds", "live_sales_match", "recommendations_match_orders",
     "days_close_once", "model_rollouts_are_consistent", "experiments_count_once", "fraud_verdicts_hold",
-    "paid_after_moved", "bounded_disk",
+    "paid_after_moved", "bounded_disk", "mqtt_will_first",
     // of a run itself, not of a checker
     "settles", "crashes", "answered", "handlers_succeed", "mistakes_reported", "no_false_alarm"};
 

@@ -173,6 +173,9 @@ void decision::continue_sweep(std::vector<broker::route>& routes) {
     size += key.size() + value.size();
     if (key.starts_with(row_key::filter_stream_prefix) && row_from<stream_row>(value).subscriptions > 0)
       routes.push_back({key.substr(row_key::filter_stream_prefix.size()), false});
+    if (key == row_key::shapes)  // also those that no filter has any more, so that a rebuild gives the same routes
+      for (const auto& pattern : shapes_.patterns())
+        routes.push_back({std::string(shape_route_prefix) + pattern, false});
     if (key.front() != row_key::session_kind || !mutated("mqtt-sweep-skips-sessions")) rows_.replace(key, value, value);
   }
   sweep.stepped_at = event_.at;

@@ -32,7 +32,8 @@ std::pair<filter_shapes::shape, filter_shapes::common_names> filter_shapes::spli
     form.is_open = level == "#";
     if (form.is_open) break;
     form.wildcards |= std::uint64_t{level == "+"} << form.levels++;
-    names.emplace_back(level.size() > name_bytes_max || names.size() >= always_admitted_levels ? "+" : level);
+    names.emplace_back(
+        level == "++" || level.size() > name_bytes_max || names.size() >= always_admitted_levels ? "+" : level);
   }
   return {form, std::move(names)};
 }
@@ -53,6 +54,17 @@ bool filter_shapes::add(std::string_view filter) {
     has_changed = true;
   }
   return has_changed;
+}
+
+std::vector<std::string> filter_shapes::patterns() const {
+  std::vector<std::string> all;
+  for (const auto& [form, names] : shapes_) {
+    std::string pattern;
+    for (std::size_t level = 0; level < names.size(); ++level)
+      pattern.append(names[level] == "+" && (form.wildcards >> level & 1U) == 0 ? "++" : names[level]).append("/");
+    all.push_back(form.is_open ? pattern + "#" : pattern.substr(0, pattern.size() - 1));
+  }
+  return all;
 }
 
 void filter_shapes::for_each_candidate(std::string_view topic,

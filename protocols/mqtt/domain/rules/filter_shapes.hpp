@@ -15,6 +15,9 @@
 
 namespace bv::mqtt {
 
+/// A route that starts with this has one of filter_shapes::patterns() instead of a filter. No filter does.
+inline constexpr std::string_view shape_route_prefix = "##";
+
 class filter_shapes {
  public:
   /// Beyond this number, only shapes of up to `always_admitted_levels` are added. There are 1,021 of those.
@@ -27,6 +30,8 @@ class filter_shapes {
   [[nodiscard]] bool admits(std::string_view filter) const;
   /// Returns whether the encoding has changed. Shapes are never removed, and the order of the calls does not matter.
   bool add(std::string_view filter);
+  /// For each shape, a text that add() takes for all its filters. A name in which they differ is `++`.
+  [[nodiscard]] std::vector<std::string> patterns() const;
   /// Calls `visit` with each filter that matches the topic and may have been added.
   void for_each_candidate(std::string_view topic, const std::function<void(std::string_view filter)>& visit) const;
 

@@ -187,6 +187,8 @@ TEST_CASE("broker rows: after a sweep, the later events give the same rows, also
   partition_fixture f;
   for (int client = 0; client < 4; ++client) f.add_parked(std::to_string(client), {"t" + std::to_string(client)});
   for (int client = 0; client < 4; ++client) f.publish("t" + std::to_string(client), bytes(400'000, 'x'));
+  f.add_parked("gone", {"a/shape/+/of/its/own"});
+  REQUIRE(f.execute(broker::remove_session{"gone"}));
   test::memory_rows rows, routes;
   SUBCASE("a rebuild") {}
   SUBCASE("a node that was down") { f.apply_to(rows, routes, 0, f.log.size()); }

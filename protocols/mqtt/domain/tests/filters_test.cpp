@@ -27,6 +27,9 @@ TEST_CASE("filter shapes: the candidates of a topic match it, and include every 
     for (auto& filter : filters) forwards.add(filter = random_topic(random, true));
     for (auto filter = filters.rbegin(); filter != filters.rend(); ++filter) backwards.add(*filter);
     REQUIRE(forwards.encode() == backwards.encode());
+    filter_shapes from_patterns;
+    for (const auto& pattern : forwards.patterns()) from_patterns.add(pattern);
+    REQUIRE(from_patterns.encode() == forwards.encode());
     const filter_shapes stored(forwards.encode());
     for (int round = 0; round < 30; ++round) {
       const auto topic = random_topic(random, false);

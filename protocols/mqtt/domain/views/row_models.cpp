@@ -77,7 +77,6 @@ bytes shapes_key(std::string_view tenant) { return bytes("x").append(tenant); }
 
 class tenant_routes final : public broker_model<broker::routes_changed> {
   std::string name() const override { return std::string(routes_model); }
-  bool loses_dropped_events() const override { return true; }  // shapes that no filter has any more
 
   static result<void> change(runtime::projection_rows& rows, bytes key, std::uint64_t bit, bool is_set) {
     BV_ASSIGN(const auto stored, rows.get(key));
@@ -97,8 +96,12 @@ class tenant_routes final : public broker_model<broker::routes_changed> {
     filter_shapes shapes(stored_shapes.value_or(""));
     bool has_new_shape = false;
     for (const auto& route : event.routes) {
-      BV_TRY(change(rows, route_key(tenant, route.filter), bit, !route.removed));
-      if (!route.removed && shapes.add(route.filter)) has_new_shape = true;
+      std::string_view filter = route.filter;
+      if (filter.starts_with(shape_route_prefix))
+        filter.remove_prefix(shape_route_prefix.size());
+      else
+        BV_TRY(change(rows, route_key(tenant, filter), bit, !route.removed));
+      if (!route.removed && shapes.add(filter)) has_new_shape = true;
     }
     if (has_new_shape) rows.put(shapes_key(tenant), shapes.encode());
     return {};

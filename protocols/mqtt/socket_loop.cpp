@@ -103,6 +103,7 @@ socket_loop::socket_loop(server_thread& home)
         io_.run();
       }) {}
 
+// NOLINTNEXTLINE(bugprone-exception-escape): only if memory runs out
 socket_loop::~socket_loop() {
   // The server has aborted all channels, and may have stopped before it could say so.
   boost::asio::post(io_, [this] {

@@ -170,9 +170,9 @@ void write_queue::lanes::send_next(const entity_key& partition) {
   }
   runtime::command_request append;
   append.entity = partition;
-  append.command =
-      partition::contract::encode(has_details ? partition::command(partition::append_detailed{std::move(merged)})
-                                              : partition::command(std::move(merged)));
+  const auto unencoded = has_details ? partition::command(partition::append_detailed{std::move(merged)})
+                                     : partition::command(std::move(merged));
+  append.command = partition::contract::encode(unencoded);
   append.from.source = runtime::origin::node;
   entities.ask(std::move(append),
                [self = shared_from_this(), partition, sent](const result<runtime::receipt>& response) {

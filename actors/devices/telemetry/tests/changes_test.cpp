@@ -129,6 +129,7 @@ TEST_CASE("changes: a point that loses against another value is reported and cou
 TEST_CASE("changes: a page ends with a millisecond, and early if its texts are long") {
   store_fixture store;
   std::vector<sample> samples;
+  samples.reserve(2500);
   for (std::uint32_t i = 0; i < 2500; ++i)
     samples.push_back({store.now_ms + i / 10, 0, 1 + i, "t" + std::string(4000, 'x')});
   for (auto part = samples.begin(); part != samples.end(); part += 500, store.seal()) store.write({part, part + 500});

@@ -119,7 +119,8 @@ result<series::bv_selected_series> read_numbers(const device_reader& reader, con
   series::bv_selected_series numbers;
   for (std::size_t count = 0;;) {
     BV_ASSIGN(const auto page, reader.points(name, range, page_size));
-    if ((count += page.points.size()) > selected_points_max) return selects_more_than(selected_points_max, "points");
+    count += page.points.size();
+    if (count > selected_points_max) return selects_more_than(selected_points_max, "points");
     for (const auto& point : page.points) {
       if (!has_number(point.exact)) continue;
       if (numbers.times_ms.empty() || numbers.times_ms.back() != point.at_ms) numbers.times_ms.push_back(point.at_ms);
@@ -225,7 +226,8 @@ std::size_t aggregate_merger::series_max() const {
 
 result<void> aggregate_merger::add(const std::string& key, std::uint32_t series_count,
                                    const std::vector<bucket>& buckets) {
-  if ((series_count_ += series_count) > series_max()) return selects_more_than(series_max(), "series");
+  series_count_ += series_count;
+  if (series_count_ > series_max()) return selects_more_than(series_max(), "series");
   auto& sum = totals_[key];
   sum.series_count += series_count;
   if (buckets.empty()) return {};
@@ -257,7 +259,8 @@ series::bv_series_aggregate aggregate_merger::finish() && {
 }
 
 result<void> selection_merger::add(series::bv_selected_series_list part) {
-  if ((all_.selected += part.selected) > selected_series_max) return selects_more_than(selected_series_max, "series");
+  all_.selected += part.selected;
+  if (all_.selected > selected_series_max) return selects_more_than(selected_series_max, "series");
   for (auto& one : part.items) point_count_ += all_.items.emplace_back(std::move(one)).values.size();
   if (point_count_ > selected_points_max) return selects_more_than(selected_points_max, "points");
   return {};

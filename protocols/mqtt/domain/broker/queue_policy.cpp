@@ -108,8 +108,8 @@ class surveyor {
 
   queue_survey run(std::size_t partitions) && {
     result_.memory_bytes = queues_.message_bytes();
-    for (std::uint16_t partition = 0; partition < partitions; ++partition) {
-      auto& home = queues_.partition(partition);
+    for (std::size_t partition = 0; partition < partitions; ++partition) {
+      auto& home = queues_.partition(static_cast<std::uint16_t>(partition));
       result_.checkpoints.push_back({home.store ? home.store->sequence() : 0, home.position.offset});
       std::erase_if(home.busy, [&](std::uint64_t session) { return !visit(queues_.subscriber_of(session), home); });
     }

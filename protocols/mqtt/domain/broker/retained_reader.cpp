@@ -17,7 +17,6 @@ constexpr std::size_t misses_before_seek = 16;
 }  // namespace
 
 std::string next_candidate(std::string_view filter, std::string_view topic) {
-  const auto after_topic = std::string(topic) + '\0';
   topic_levels wanted(filter), given(topic);
   while (!given.done()) {
     std::string parent(topic.substr(0, topic.size() - given.rest().size()));
@@ -32,7 +31,7 @@ std::string next_candidate(std::string_view filter, std::string_view topic) {
     ++parent.back();
     return parent;
   }
-  return after_topic;
+  return std::string(topic) + '\0';
 }
 
 retained_reader::retained_reader(const server_environment& env, std::string_view tenant, const partition_links& links)

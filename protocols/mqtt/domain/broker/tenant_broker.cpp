@@ -9,6 +9,7 @@ constexpr duration maintenance_interval = std::chrono::milliseconds{500};
 
 std::vector<std::uint64_t> sorted_keys(const std::unordered_map<std::uint64_t, broker_client*>& clients) {
   std::vector<std::uint64_t> keys;
+  keys.reserve(clients.size());
   for (const auto& [connection, client] : clients) keys.push_back(connection);
   std::ranges::sort(keys);
   return keys;

@@ -167,6 +167,7 @@ class broker_aggregate final : public runtime::aggregate_type {
     if (!std::holds_alternative<batch>(cmd) && !std::holds_alternative<relay>(cmd)) BV_TRY(validate(cmd));
     BV_ASSIGN(const auto decided, std::visit(command_handler(partition_of(held), ctx), cmd));
     std::vector<runtime::encoded_event> events;
+    events.reserve(decided.size());
     for (const auto& each : decided) events.push_back({static_cast<std::uint16_t>(each.index()), broker::encode(each)});
     held.half_evolved = false;
     return events;

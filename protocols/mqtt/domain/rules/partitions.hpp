@@ -40,6 +40,7 @@ inline std::vector<std::uint16_t> homes_of(std::string_view client_id, const std
                                            std::uint16_t count) {
   const auto hash = hash64(client_id);
   std::vector<std::uint16_t> homes;
+  homes.reserve(earlier_counts.size() + 1);
   for (const auto earlier : earlier_counts) homes.push_back(static_cast<std::uint16_t>(hash % earlier));
   homes.push_back(static_cast<std::uint16_t>(hash % count));
   homes.erase(std::unique(homes.begin(), homes.end()), homes.end());

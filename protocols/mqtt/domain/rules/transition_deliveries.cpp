@@ -21,7 +21,9 @@ const broker::delivery& session_store::transition::store_delivery(broker::sessio
 }
 
 void session_store::transition::add_delivery(broker::session& session, broker::delivery delivery) {
-  observer_.on_assigned(session, delivery.qos == 0 ? delivery : store_delivery(session, std::move(delivery)));
+  if (delivery.qos == 0) return observer_.on_assigned(session, delivery);
+  const auto& stored = store_delivery(session, std::move(delivery));
+  observer_.on_assigned(session, stored);
 }
 
 void session_store::transition::return_shared(broker::session& session) {

@@ -199,12 +199,12 @@ class line_parser {
   /// Whether the line is valid together with those up to the ends of its strings. `parts_` then has its parts.
   bool join_lines(std::string_view line, std::string_view& rest) {
     constexpr int joined_strings_max = 8;
-    const auto* const end = rest.data() + rest.size();
+    const auto end = rest.end();
     for (int strings = 0; strings < joined_strings_max && !parts_.open_string.empty(); ++strings) {
-      std::string_view after(parts_.open_string.data(), end);
+      std::string_view after(parts_.open_string.begin(), end);
       if (take_string(after).empty()) return false;
       const auto last = take_line(after);
-      if (!split_line(trim({line.data(), last.data() + last.size()}), parts_)) continue;
+      if (!split_line(trim({line.begin(), last.end()}), parts_)) continue;
       rest = after;
       return true;
     }
@@ -266,7 +266,7 @@ void parse_line_protocol(std::string_view text, const payload_context& context, 
     point_writer writer(sink, "line", number);
     const auto before = text;
     parser.parse(line, text, writer);
-    number += static_cast<std::size_t>(std::count(before.data(), text.data(), '\n'));
+    number += static_cast<std::size_t>(std::count(before.begin(), text.begin(), '\n'));
   }
 }
 

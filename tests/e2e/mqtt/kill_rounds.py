@@ -123,7 +123,8 @@ class Subscriber(MovingClient):
 def broker_leader(cluster: Cluster) -> str:
     """An event ID starts with the number of its shard."""
     node = cluster.nodes["a"]
-    shard = int(node.request("GET", "/api/events?limit=1&entity=bv_broker/main").json["items"][0]["eventId"].split("-")[0])
+    events = eventually("the broker has an event", lambda: node.request("GET", "/api/actors/bv_broker/main/events?limit=1").json.get("items"))
+    shard = int(events[0]["eventId"].split("-")[0])
     return str(eventually("the shard has a leader", lambda: cluster.leaders("a")[shard]))
 
 

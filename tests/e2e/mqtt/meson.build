@@ -9,6 +9,7 @@ foreach name, suites : {
   'nodes_test': ['bare'],
   'operate_test': ['bare'],
   'permissions_test': ['bare'],
+  'released_broker_test': [],
   'reports_test': ['bare'],
   'served_wills_test': [],
   'sessions_test': ['bare'],

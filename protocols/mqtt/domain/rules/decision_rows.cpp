@@ -121,6 +121,9 @@ void decision::handle_due_rows() {
     if (key.front() == row_key::stream_kind) {
       rows_.set(due.key, std::nullopt);
       queues_.trim(key);
+    } else if (key.front() == row_key::message_kind) {
+      // A will of this step may have displaced the message.
+      if (rows_.get(due.key)) queues_.expire(due.value, key);
     } else if (key.front() == row_key::retained_kind) {
       // A will of this step may have replaced the message.
       if (rows_.get(due.key)) set_retained(key, find_retained(key), nullptr);

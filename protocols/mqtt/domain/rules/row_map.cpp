@@ -79,8 +79,8 @@ void row_map::replace(bytes_view key, const std::optional<bytes>& before, std::o
   recent_.by_change_.emplace_back(change_, row);
 }
 
-void row_map::add_due(timestamp at, bytes_view key) {
-  replace(row_key::due(at, key), std::nullopt, bytes());
+void row_map::add_due(timestamp at, bytes_view key, bytes value) {
+  replace(row_key::due(at, key), std::nullopt, std::move(value));
   if (totals_.due_at == timestamp{} || at < totals_.due_at) totals_.due_at = at;
 }
 

@@ -56,7 +56,7 @@ class row_map {
   /// As set(), for a caller that has read the row or knows that it is absent.
   void replace(bytes_view key, const std::optional<bytes>& before, std::optional<bytes> value);
   /// Has the timer look at the row `key` at that time.
-  void add_due(timestamp at, bytes_view key);
+  void add_due(timestamp at, bytes_view key, bytes value = {});
   void remove_due(timestamp at, bytes_view key) { replace(row_key::due(at, key), bytes(), std::nullopt); }
 
   /// What the decision has read and written so far. It stands for its time and for the size of its event.

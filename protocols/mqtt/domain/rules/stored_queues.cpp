@@ -16,6 +16,15 @@ constexpr std::ptrdiff_t ended_subscriptions_max = 1024;  ///< that one queue ke
 /// A stream of spilled messages grows towards lower indexes.
 constexpr std::uint64_t first_spill_index = std::uint64_t{1} << 40U;
 
+/// When the timer removes a message; 0 for never. It is rounded up, so the timer commits at most once a second for this.
+/// A message that was sent before stays, because its client may still know its packet identifier.
+timestamp removal_time(const message_row& row) {
+  constexpr duration resolution = std::chrono::seconds{1};
+  const auto expiry = expiry_of(row.entry.message);
+  if (expiry == timestamp{} || row.entry.delivery.packet_id != 0 || row.is_placeholder()) return {};
+  return expiry + resolution - duration{expiry.ns} % resolution;
+}
+
 }  // namespace
 
 void add_notice(broker::applied& event, broker::notice_kind kind, std::string_view name, std::uint64_t count) {
@@ -39,22 +48,33 @@ broker::entry stored_queues::entry_of(message_row row) {
   return std::move(row.entry);
 }
 
-void stored_queues::write(stream_row& stream, std::uint64_t index, const message_row& row) {
+void stored_queues::count_bytes(stream_row& stream, std::uint64_t added, std::uint64_t removed) {
+  stream.size_bytes += added - removed;
+  totals_.queued_bytes += added - removed;
+  if (!stream.quota.empty()) usage_[row_key::usage(stream.quota)].queued_bytes += added - removed;
+}
+
+void stored_queues::write(const bytes& stream_key, std::uint64_t index, const message_row& row) {
+  auto& stream = streams_[stream_key];
   if (stream.number == 0) stream.number = ++totals_.last_stream;
-  rows_.replace(row_key::message(stream.number, index), std::nullopt, to_row(row));
-  stream.size_bytes += row.size_bytes;
-  totals_.queued_bytes += row.size_bytes;
-  if (!stream.quota.empty()) usage_[row_key::usage(stream.quota)].queued_bytes += row.size_bytes;
+  const auto key = row_key::message(stream.number, index);
+  rows_.replace(key, std::nullopt, to_row(row));
+  if (const auto at = removal_time(row); at != timestamp{}) rows_.add_due(at, key, stream_key);
+  count_bytes(stream, row.size_bytes, 0);
 }
 
 void stored_queues::remove_first(stream_row& stream, const message_row& first) {
-  rows_.replace(row_key::message(stream.number, stream.first++), to_row(first), std::nullopt);
+  rows_.replace(row_key::message(stream.number, stream.first), to_row(first), std::nullopt);
   stream.behind += first.readers;
-  stream.size_bytes -= first.size_bytes;
-  totals_.queued_bytes -= first.size_bytes;
-  if (!stream.quota.empty()) usage_[row_key::usage(stream.quota)].queued_bytes -= first.size_bytes;
-  if (!first.is_shared) return;
-  const auto sequence = first.entry.message.sequence;
+  release(stream, stream.first++, first);
+}
+
+void stored_queues::release(stream_row& stream, std::uint64_t index, const message_row& row) {
+  count_bytes(stream, 0, row.size_bytes);
+  if (const auto at = removal_time(row); at != timestamp{})
+    rows_.set(row_key::due(at, row_key::message(stream.number, index)), std::nullopt);
+  if (!row.is_shared) return;
+  const auto sequence = row.entry.message.sequence;
   const auto before = rows_.get(row_key::references(sequence));
   const auto count = row_from<std::uint64_t>(before);
   rows_.replace(row_key::references(sequence), before, count > 1 ? std::optional(to_row(count - 1)) : std::nullopt);
@@ -149,6 +169,20 @@ void stored_queues::trim(const bytes& stream_key) {
   }
 }
 
+void stored_queues::expire(const bytes& stream_key, bytes_view message_key) {
+  auto& stream = streams_[stream_key];
+  const auto index = storage::decoder(message_key.substr(message_key.size() - sizeof(std::uint64_t))).key64();
+  const auto row = read(stream, index);
+  add_notice(event_, broker::notice_kind::expired, {});
+  if (index == stream.first) return remove_first(stream, row);
+  release(stream, index, row);
+  const auto& expired = row.entry.message;
+  const message_row placeholder{
+      .readers = row.readers, .size_bytes = message_row::placeholder_bytes, .entry = {{.sequence = expired.sequence}}};
+  rows_.replace(message_key, to_row(row), to_row(placeholder));
+  count_bytes(stream, placeholder.size_bytes, 0);
+}
+
 std::optional<broker::notice_kind> stored_queues::lapse_of(const broker::sequenced& message) const {
   if (const auto expiry = expiry_of(message); expiry != timestamp{} && expiry <= event_.at)
     return broker::notice_kind::expired;
@@ -167,6 +201,11 @@ void stored_queues::enforce_limits(stream_row& stream, std::string_view filter) 
   for (std::size_t count = 0, size = 0; stream.first < stream.end && (count < removals_max || size < added_bytes);
        ++count) {
     const auto first = read(stream, stream.first);
+    if (first.is_placeholder()) {
+      remove_first(stream, first);
+      size += first.size_bytes;
+      continue;
+    }
     auto why = lapse_of(first.entry.message);
     const bool is_full = stream.size_bytes > totals_.queue_bytes || exceeds_quota(stream, 0);
     if (!why && is_full) why = broker::notice_kind::queue_full;
@@ -196,7 +235,7 @@ void stored_queues::append(const broker::message& message, const message_origin&
   }
   for (const auto& [filter, stream] : targets) {
     row.readers = std::exchange(stream->at_end, 0);
-    write(*stream, stream->end++, row);
+    write(row_key::filter_stream(filter), stream->end++, row);
   }
   for (const auto& [filter, stream] : targets) enforce_limits(*stream, filter);
 }
@@ -224,7 +263,7 @@ void stored_queues::prepend(const bytes& queue, std::string_view name, const std
     if (why && entry->delivery.packet_id == 0)
       add_notice(event_, *why, name);
     else
-      write(stream, --stream.first, {.size_bytes = size, .entry = *entry});
+      write(row_key::spill_stream(number), --stream.first, {.size_bytes = size, .entry = *entry});
   }
 }
 
@@ -243,10 +282,11 @@ void stored_queues::take(const bytes& queue, std::string_view name, broker::fetc
     return request.entries.size() < request.count && rows_.work_bytes() - work_before < step_bytes_max;
   };
   const auto add = [&](broker::entry entry) {
-    const auto why = entry.delivery.packet_id == 0 ? lapse_of(entry.message) : std::nullopt;
-    if (why) return add_notice(event_, *why, name);
-    if (entry.delivery.packet_id != 0 || !entry.message.message.topic.empty())
-      request.entries.push_back(std::move(entry));
+    if (entry.delivery.packet_id == 0) {
+      if (entry.message.message.topic.empty()) return;
+      if (const auto why = lapse_of(entry.message)) return add_notice(event_, *why, name);
+    }
+    request.entries.push_back(std::move(entry));
   };
   if (stored.spill_stream != 0) {
     auto& spilled = streams_[row_key::spill_stream(stored.spill_stream)];

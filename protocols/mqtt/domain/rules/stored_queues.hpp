@@ -47,6 +47,8 @@ class stored_queues {
   void take(const bytes& queue, std::string_view name, broker::fetch& request, const chooser& choose);
   /// Removes messages that no reader needs from the stream with this key. The timer continues if there are many.
   void trim(const bytes& stream_key);
+  /// Frees the space of an expired message, wherever it is in its stream.
+  void expire(const bytes& stream_key, bytes_view message_key);
 
   /// Writes what is cached, and returns the routes that have changed.
   std::vector<broker::route> flush();
@@ -59,7 +61,10 @@ class stored_queues {
   message_row read(const stream_row& stream, std::uint64_t index);
   /// With its contents.
   broker::entry entry_of(message_row row);
-  void write(stream_row& stream, std::uint64_t index, const message_row& row);
+  void write(const bytes& stream_key, std::uint64_t index, const message_row& row);
+  void count_bytes(stream_row& stream, std::uint64_t added, std::uint64_t removed);
+  /// Releases all that a message has besides its row.
+  void release(stream_row& stream, std::uint64_t index, const message_row& row);
   void remove_first(stream_row& stream, const message_row& first);
   void count_reader(stream_row& stream, std::uint64_t position, bool added);
   void set_quota(stream_row& stream, const std::string& quota);

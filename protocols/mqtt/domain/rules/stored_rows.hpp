@@ -9,7 +9,7 @@
 //   m STREAM INDEX       a message of a stream
 //   b SEQUENCE           the contents of a message that is in several streams, and
 //   c SEQUENCE           the number of these
-//   d TIME KEY           the row with that key is due then
+//   d TIME KEY           the row with that key is due then; for a message, it has the key of its stream
 //   u PRINCIPAL          what counts towards a principal's quotas
 //   x                    the shapes of the filters
 #pragma once
@@ -31,7 +31,7 @@ inline constexpr std::string_view rows_model = "mqtt_rows";
 
 namespace row_key {
 
-inline constexpr char session_kind = 's', retained_kind = 'r', stream_kind = 'h', due_kind = 'd';
+inline constexpr char session_kind = 's', retained_kind = 'r', stream_kind = 'h', message_kind = 'm', due_kind = 'd';
 inline constexpr bytes_view progress = "#", shapes = "x", filter_stream_prefix = "hf";
 
 inline bytes prefix_of(const entity_key& partition) {
@@ -76,6 +76,10 @@ struct message_row {
   std::uint64_t size_bytes = 0;
   bool is_shared = false;  ///< its topic, payload and properties are in a row of their own
   broker::entry entry;
+
+  /// It has expired behind a valid message, and only keeps the indexes of its stream consecutive.
+  [[nodiscard]] bool is_placeholder() const { return size_bytes == placeholder_bytes; }
+  static constexpr std::uint64_t placeholder_bytes = 16;
 };
 
 /// Where a queue stands in the stream of a filter.

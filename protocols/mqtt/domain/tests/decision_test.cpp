@@ -76,6 +76,26 @@ TEST_CASE("broker rows: expired and old messages leave a queue, and the others s
   CHECK(noticed(f, broker::notice_kind::queue_age) == 1);
 }
 
+TEST_CASE("broker rows: expired messages free their space on time, so they displace no valid one") {
+  partition_fixture f;
+  f.queue_bytes = 8000;
+  f.add_parked("a", {"a"});
+  f.add_parked("b", {"#"});
+  f.publish("a", "expires first", 5);
+  f.publish("a", "valid");
+  for (int round = 0; round < 5; ++round) {
+    for (int count = 0; count < 3; ++count) f.publish("a", bytes(2000, 'x'), 5);
+    f.wait(7s);
+    CHECK(f.count_rows('b') == 0);
+  }
+  f.publish("a", "not yet expired", 100);
+  CHECK(noticed(f, broker::notice_kind::expired) == 2 * 16);
+  for (const auto* const client : {"a", "b"}) CHECK(f.drain(client) == payloads{"valid", "not yet expired"});
+  CHECK(noticed(f, broker::notice_kind::queue_full) + noticed(f, broker::notice_kind::queue_age) == 0);
+  CHECK(f.count_rows('m') + f.count_rows('d') == 0);
+  CHECK(f.copy.rows()->queued_bytes == 0);
+}
+
 TEST_CASE("broker rows: a stored queue keeps the messages of a subscription that ends or gets QoS 0") {
   partition_fixture f;
   f.add_parked("a", {"t"});

@@ -25,6 +25,16 @@ timestamp evaluation_time(timestamp time, timestamp arrived_at) {
   return std::min(millisecond, millisecond - resolution + (time - arrived_at) / compression);
 }
 
+/// Empty if the name has no bucket.
+std::string without_bucket(std::string_view series) {
+  static const auto start = "," + std::string(telemetry::bucket_tag) + "=";
+  const auto found = series.find(start);
+  if (found == series.npos) return {};
+  auto end = found + start.size();
+  while (end < series.size() && series[end] != ',') end += series[end] == '\\' ? 2U : 1U;
+  return std::string(series.substr(0, found)).append(series.substr(std::min(end, series.size())));
+}
+
 /// The devices and groups whose plans an event of a rule or shelf changes. Some may be empty.
 result<targets> targets_of(const runtime::logged_event& event) {
   if (event.entity.type() == alert_rule::contract::reflection().name()) {
@@ -56,6 +66,15 @@ void monitor_input::watch(const monitor::plan& plan) {
   for (const auto& [series, scored] : monitor::watched_series(plan)) series_.try_emplace(series);
 }
 
+template <class Visit>
+void monitor_input::for_each_watched(std::string_view series, const Visit& visit) {
+  const auto look_up = [&](std::string_view name) {
+    if (const auto found = series_.find(name); found != series_.end()) visit(found->first, found->second);
+  };
+  look_up(series);
+  if (const auto plain = without_bucket(series); !plain.empty()) look_up(plain);
+}
+
 void monitor_input::add(std::string_view series, monitor::point point, timestamp arrived_at, point_origin origin) {
   const auto note_arrival = [&](series_news& news) {
     news.arrived_at = std::max(news.arrived_at, arrived_at);
@@ -63,27 +82,27 @@ void monitor_input::add(std::string_view series, monitor::point point, timestamp
     news.is_alive = news.is_alive || !origin.is_offline;
   };
   if (auto& [name, all] = *series_.begin(); name.empty()) note_arrival(all);
-  const auto found = series_.find(series);
-  if (found == series_.end()) return;
-  note_arrival(found->second);
   point.time = evaluation_time(point.time, arrived_at);
-  if (origin.has_number) points_.push_back({&found->first, point});
+  for_each_watched(series, [&](const std::string& name, series_news& news) {
+    note_arrival(news);
+    if (origin.has_number) points_.push_back({&name, point});
+  });
 }
 
 void monitor_input::delete_range(std::string_view series, const monitor::deleted_range& range) {
-  const auto found = series_.find(series);
-  if (found == series_.end()) return;
-  found->second.deleted.push_back(range);
-  std::erase_if(points_, [&](const series_point& entry) {
-    return entry.series == &found->first && entry.point.time >= range.from && entry.point.time < range.until;
+  for_each_watched(series, [&](const std::string& name, series_news& news) {
+    news.deleted.push_back(range);
+    std::erase_if(points_, [&](const series_point& entry) {
+      return entry.series == &name && entry.point.time >= range.from && entry.point.time < range.until;
+    });
   });
 }
 
 void monitor_input::remove(std::string_view series, timestamp at) {
-  const auto found = series_.find(series);
-  if (found == series_.end()) return;
-  found->second.removed_at = at;
-  std::erase_if(points_, [&](const series_point& entry) { return entry.series == &found->first; });
+  for_each_watched(series, [&](const std::string& name, series_news& news) {
+    news.removed_at = at;
+    std::erase_if(points_, [&](const series_point& entry) { return entry.series == &name; });
+  });
 }
 
 bool monitor_input::has_news() const {

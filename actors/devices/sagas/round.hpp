@@ -57,6 +57,10 @@ class monitor_input {
       return arrived_at != timestamp{} || removed_at != timestamp{} || !deleted.empty();
     }
   };
+  /// Calls `visit(name, news)` for the watched series with that name, and for the one with that name without its bucket.
+  template <class Visit>
+  void for_each_watched(std::string_view series, const Visit& visit);
+
   std::map<std::string, series_news, std::less<>> series_;
   std::vector<series_point> points_;
   std::size_t taken_ = 0;  ///< how many of `points_` are in earlier commands

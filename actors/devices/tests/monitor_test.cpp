@@ -292,6 +292,18 @@ TEST_CASE("monitor: a backlog is split into commands that have each point once, 
   CHECK(std::ranges::adjacent_find(values, std::greater_equal{}) == values.end());
 }
 
+TEST_CASE("monitor: a series without a bucket gets the points of all buckets, and one with a bucket only its own") {
+  monitor_input input;
+  const std::vector<std::string> watched{"t", "t,room=a", "t,_bucket=b"};
+  for (const auto& series : watched) input.watch(plan_with({{condition_kind::above, series, 10}}));
+  for (const auto* const series : {"t", "t,_bucket=b", "t,_bucket=c\\,room=a", "t,_bucket=b,room=a", "t,room=b"})
+    input.add(series, {start, 1}, start);
+  const auto command = input.take_command({});
+  std::vector<std::size_t> counts;
+  for (const auto& series : watched) counts.push_back(command.series.find(series)->points.size());
+  CHECK(counts == std::vector<std::size_t>{3, 1, 1});
+}
+
 TEST_CASE("monitor: however points are batched and repeated, the alert is open exactly when a plain scan says so") {
   runtime::random_source chance(39);
   for (int run = 0; run < 100; ++run) {

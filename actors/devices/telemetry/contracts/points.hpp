@@ -24,5 +24,7 @@ result<void> for_each_point(const runtime::logged_event& event,
 inline constexpr std::string_view device_registry_name = "bv_devices";
 /// The first letter of its rows TENANT/GROUP/DEVICE.
 inline constexpr char group_members_table = 'm';
+/// The first letter of its rows TENANT/GROUP.
+inline constexpr char groups_table = 'g';
 
 }  // namespace bv::telemetry

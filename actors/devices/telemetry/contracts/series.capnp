@@ -11,6 +11,7 @@ const seriesUnknown :Bv.Rejection = (code = "series_unknown", why = "The device 
 const windowEmpty :Bv.Rejection = (code = "window_empty", why = "The window ends before it begins.");
 const timeZoneUnknown :Bv.Rejection = (code = "time_zone_unknown", why = "The IANA database has no such time zone.");
 const tooManyBuckets :Bv.Rejection = (code = "too_many_buckets", why = "The step divides the range into more than 10,000 buckets.");
+const groupUnknown :Bv.Rejection = (code = "device_group_unknown", why = "There is no such device group.");
 const selectorInvalid :Bv.Rejection = (code = "selector_invalid", why = "A tag or a matcher is malformed.");
 const selectionTooLarge :Bv.Rejection = (code = "selection_too_large", why = "The query selects too many series, points or buckets.");
 
@@ -118,7 +119,7 @@ struct SeriesBuckets {
 }
 
 struct AggregateBvSeries $Bv.doc("Count, minimum, maximum, mean and sum per step over the points of many series.")
-    $Bv.rejects([.notOwner, .windowEmpty, .timeZoneUnknown, .tooManyBuckets, .selectorInvalid, .selectionTooLarge])
+    $Bv.rejects([.notOwner, .windowEmpty, .timeZoneUnknown, .tooManyBuckets, .selectorInvalid, .selectionTooLarge, .groupUnknown])
     $Bv.route(method = "GET", path = "/api/bv/telemetry/aggregate") $Bv.scope("telemetry:read") $Bv.answers("BvSeriesAggregate") {
   metric @0 :Text $Bv.minLength(1) $Bv.maxLength(1024) $Bv.example("\"temperature\"") $Bv.doc("The name of the series without its tags.");
   group @1 :Text $Bv.optional $Bv.maxLength(100) $Bv.doc("Only the devices that are in this group now.");

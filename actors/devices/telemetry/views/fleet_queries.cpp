@@ -73,8 +73,12 @@ result<std::set<std::string>> group_members(const runtime::asking& from, std::st
                                             std::string_view group) {
   std::set<std::string> members;
   const auto* const registry = from.find_view ? from.find_view(device_registry_name) : nullptr;
-  if (!registry) return members;
+  const error unknown{error_kind::not_found, "device_group_unknown",
+                      "there is no device group '" + std::string(group) + "'", "group"};
+  if (!registry) return failure(unknown);
   BV_TRY(runtime::check_running(registry->status()));
+  BV_ASSIGN(const auto row, registry->get(common::row_key(groups_table, {tenant, group})));
+  if (!row) return failure(unknown);
   const auto prefix = common::row_key(group_members_table, {tenant, group, ""});
   BV_TRY(registry->scan(prefix, prefix + '\xff', false, [&](bytes_view key, bytes_view) {
     members.emplace_hint(members.end(), key.substr(prefix.size()));

@@ -122,7 +122,10 @@ class clients_test(unittest.TestCase):
         self.assertEqual(means(group="cold"), {"": 2})
         self.assertEqual(means(by="room"), {"hall": 1, "lab": 7})
         self.assertEqual(means(group="cold", tags="room=lab", by="device"), {"b": 3})
-        self.assertEqual(means(group="unknown"), {})
+        self.put("device-groups/empty", {})
+        self.assertEqual(means(group="empty"), {})
+        unknown = self.node.request("GET", f"{BASE}/aggregate?metric=air.t&group=colt", headers=ADMIN)
+        self.assertEqual((unknown.status, unknown.json["code"]), (404, "device_group_unknown"))
 
     def test_queries_across_devices_reach_the_partitions_of_other_nodes(self) -> None:
         cluster = Cluster(self.folder, shards=3, settings=hosting("devices") | {"BV_CLUSTER_COPIES": "replicas", "BV_CLUSTER_REPLICAS": 1})

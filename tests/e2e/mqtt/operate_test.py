@@ -178,6 +178,14 @@ class own_node_test(OperatorCase):
             self.bv("partitions", count, code=2)
         self.bv("remove", "early")
 
+    def test_the_command_line_waits_at_the_rate_limit(self) -> None:
+        self.node = node = Checked.at(self.folder(), MQTT | {"BV_RATES_READS_PER_PRINCIPAL": 20, "BV_ACCESS_ROLES": "viewer mqtt:inspect"})
+        self.addCleanup(node.close)
+        node.start()
+        key = node.key("ann", "--role", "viewer")
+        eventually("the limit is reached", lambda: code_of(node.request("GET", CLIENTS, headers=bearer(key))) == "rate_limited", interval_s=0)
+        self.assertIn("0 of 0 sessions", self.bv("clients", "--token", key).stderr)
+
     def test_a_node_without_mqtt_says_so(self) -> None:
         self.node = Node(self.folder(), FIXTURE)
         self.addCleanup(self.node.close)
@@ -232,7 +240,7 @@ class permissions_test(OperatorCase):
         self.assertEqual([row["clientId"] for row in self.bv_rows("clients", *as_acme)], ["twin"])
         self.assertIn("session_unknown", self.bv("remove", "only-at-home", *as_acme, code=1).stderr)
         self.bv("clients", "--token", acme, "--tenant", "default", code=1)
-        self.bv("remove", "twin", *as_acme)
+        self.bv("remove", "twin", "--token", acme)
         self.assertEqual(at_acme.wait_closed().code, ADMINISTRATIVE_ACTION)
         at_home.ping()
 

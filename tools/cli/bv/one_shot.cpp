@@ -19,9 +19,10 @@ struct client_place {
 };
 
 int run_client(const std::string& command, const client_place& asked, const client_action& act) {
-  const auto how = manner_of_client(asked.where, asked.tenant, asked.timeout_s, asked.json);
+  auto how = manner_of_client(asked.where, asked.tenant, asked.timeout_s, asked.json);
   const auto node = connect_to(asked.where, how.remark);
   if (!node) return tell_failure(command, node.error(), asked.json);
+  if (auto own = (*node)->own_tenant(); asked.tenant.empty() && !own.empty()) how.tenant = std::move(own);
   const auto done = act(**node, how);
   return done ? exit_done : tell_failure(command, done.error(), asked.json);
 }
@@ -42,7 +43,7 @@ CLI::App* add_client(CLI::App& to, const std::string& name, const char* about, i
   const auto asked = std::make_shared<client_place>();
   asked->where.of = call.of;
   add_connection_options(*made, asked->where);
-  made->add_option("--tenant", asked->tenant, "The tenant; default: the login's tenant, otherwise default");
+  made->add_option("--tenant", asked->tenant, "The tenant; default: that of the token or login, otherwise default");
   made->add_option("--timeout", asked->timeout_s, "Seconds to wait for a response")
       ->check(above_zero("a number of seconds, such as 5"))
       ->capture_default_str();

@@ -6,6 +6,7 @@
 
 #include "base/schema/json/json.hpp"
 #include "base/schema/tombstone.hpp"
+#include "protocols/rpc/client/attempts.hpp"
 #include "protocols/rpc/named.hpp"
 #include "protocols/rpc/waiting.hpp"
 #include "sagas/engine/call.hpp"
@@ -33,14 +34,16 @@ bool is_not_started(rpc::node_client& node, const std::string& id, const client_
 
 result<json::object> ask_page(rpc::node_client& node, const schema::query_contract& query,
                               const json::object& parameters, const client_manner& how) {
-  BV_ASSIGN(auto message, schema::to_message(query.parameters(), json::serialize(parameters)));
-  BV_ASSIGN(const auto told, rpc::answer_to<bytes>(
-                                 [&](rpc::answer_handler<bytes> answer) {
-                                   node.ask_query(how.query_tenant, query.name(), std::move(message),
-                                                  std::move(answer));
-                                 },
-                                 how.timeout));
-  BV_ASSIGN(const auto text, schema::to_json(query.answer(), told));
+  BV_ASSIGN(const auto message, schema::to_message(query.parameters(), json::serialize(parameters)));
+  const auto ask = [&](rpc::answer_handler<bytes> answer) {
+    node.ask_query(how.query_tenant, query.name(), message, std::move(answer));
+  };
+  auto told = rpc::answer_to<bytes>(ask, how.timeout);
+  // A long list reaches the caller's rate limit.
+  if (!told && told.error().code == "rate_limited")
+    told = rpc::attempts(how.timeout).run<bytes>([&](auto answer) { answer(rpc::answer_to<bytes>(ask, how.timeout)); });
+  if (!told) return failure(told.error());
+  BV_ASSIGN(const auto text, schema::to_json(query.answer(), *told));
   return json::parse(text).as_object();
 }
 

@@ -12,7 +12,7 @@
 
 namespace bv::tools {
 
-/// One response of a query.
+/// One response of a query. At the caller's rate limit, it waits for up to `how.timeout`.
 result<boost::json::object> ask_page(rpc::node_client& node, const schema::query_contract& query,
                                      const boost::json::object& parameters, const client_manner& how);
 

@@ -157,7 +157,7 @@ class service final : public edge::service {
             .on_client_error =
                 [this](std::string_view client_id, std::string_view address, std::string_view why) {
                   if (!client_errors_.take()) return;
-                  env_.log("a client was rejected", {{"client", std::string(client_id)},
+                  env_.log("a client was rejected or disconnected", {{"client", std::string(client_id)},
                                                      {"address", std::string(address)},
                                                      {"why", std::string(why)}});
                 },

@@ -53,9 +53,10 @@ void router::ask(command_request request, receipt_handler answer) {
   // The node's own commands carry what a protocol has accepted under its own limit, such as an MQTT packet.
   constexpr std::size_t own_command_size_bytes_max = std::size_t{9} << 20U;
   const bool is_own = request.from.source == origin::node && request.from.principal.empty();
-  if (request.command.size() > std::max(bounds_.command_size_bytes_max, is_own ? own_command_size_bytes_max : 0))
+  const auto size_bytes_max = std::max(bounds_.command_size_bytes_max, is_own ? own_command_size_bytes_max : 0);
+  if (request.command.size() > size_bytes_max)
     return answer(failure(error_kind::too_large, "command_too_large",
-                          "a command has at most " + std::to_string(bounds_.command_size_bytes_max) + " bytes"));
+                          "a command has at most " + std::to_string(size_bytes_max) + " bytes"));
   if (request.command_id.size() > bounds_.command_id_size_bytes_max)
     return answer(failure(error_kind::too_large, "command_id_too_large",
                           "a command id has at most " + std::to_string(bounds_.command_id_size_bytes_max) + " bytes"));

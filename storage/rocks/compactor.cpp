@@ -153,11 +153,11 @@ log_compactor::clock::duration log_compactor::after_conversion_round(std::size_t
   }
   if (is_finished) {
     const bool is_stalled = std::ranges::any_of(shards_, &shard_state::is_stalled);
-    if (std::exchange(has_reported_, false) && !is_stalled) note("converted the log to data format 2");
+    if (std::exchange(has_reported_, false) && !is_stalled) note("compressed the log");
     return {};
   }
   if (is_short_of_space && db_.free_bytes() < conversion_free_bytes_min) {
-    note("the conversion to data format 2 is waiting for 256 MiB of free disk space");
+    note("the compression of the log is waiting for 256 MiB of free disk space");
     return conversion_retry_interval;
   }
   if (!has_reported_ || clock::now() >= report_at_) {
@@ -166,7 +166,7 @@ log_compactor::clock::duration log_compactor::after_conversion_round(std::size_t
       done += db_.compacted(shard).value;
       total += db_.bounds(shard).last.value;
     }
-    note("converting the log to data format 2: " + std::to_string(done) + " of " + std::to_string(total) + " batches");
+    note("compressing the log: " + std::to_string(done) + " of " + std::to_string(total) + " batches");
     has_reported_ = true;
     report_at_ = clock::now() + conversion_report_interval;
   }

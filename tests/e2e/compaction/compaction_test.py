@@ -36,11 +36,11 @@ class compaction_test(unittest.TestCase):
                 self.assertEqual((has_blocks(node), "allows no rollback" in node.log), (kill > 0, kill > 0))
                 del node.settings["BV_STORAGE_FORMAT"]
                 node.spawn()
-                eventually("the conversion begins", lambda: "converting the log to data format 2" in node.log, interval_s=0.001)
+                eventually("the conversion begins", lambda: "compressing the log" in node.log, interval_s=0.001)
                 pause(chance.uniform(0, 0.05))
                 node.kill()
                 self.assertEqual("will be converted to data format 2" in node.log, kill == 0)
-                interrupted += "converted the log" not in node.log
+                interrupted += "compressed the log" not in node.log
             else:
                 writers.check(self, node.start(), chance.sample(sorted(writers.products), 30))
                 writers.write_until_killed(node, chance.uniform(0.1, 3))

@@ -75,8 +75,8 @@ TEST_CASE("compactor: a conversion continues after each kill, merges reduced bat
     one.model.check(*one.now.log, node::shard);
   }
   one.compact_through(23'800);
-  while (!one.noted("converted the log to data format 2")) std::this_thread::yield();
-  CHECK(one.noted("converting the log to data format 2: "));
+  while (!one.noted("compressed the log")) std::this_thread::yield();
+  CHECK(one.noted("compressing the log: "));
   one.reopen();
   CHECK(one.model.check(*one.now.log, node::shard) == 21'001);
   CHECK(one.blob_bytes() < before / 2);

@@ -1,6 +1,6 @@
 // Publishers send numbered messages throughout the chaos phase, and each of their connections has a will of its own.
 // Every subscriber subscribes to all of them, alone or in one shared subscription. A late one does so during the chaos
-// phase, and must get the retained messages.
+// phase. It must get the retained messages, and those that the publishers send when it has its SUBACK.
 #include "protocols/mqtt/domain/sim/mqtt_workload.hpp"
 
 #include <algorithm>
@@ -102,7 +102,8 @@ class mqtt_workload final : public sim::workload {
     simulated_client::callbacks with{std::bind_front(&mqtt_workload::server_of, this),
                                      [this](const std::string& payload) { acknowledged_.insert(payload); },
                                      std::move(on_message),
-                                     std::bind_front(&mqtt_workload::on_session_lost, this, client.name)};
+                                     std::bind_front(&mqtt_workload::on_session_lost, this, client.name),
+                                     std::bind_front(&mqtt_workload::on_subscribed, this, std::cref(client))};
     auto& added = to.emplace_back(env_, std::move(plan), std::move(with));
     added.connect();
     return added;
@@ -112,6 +113,16 @@ class mqtt_workload final : public sim::workload {
   void on_session_lost(const std::string& name) {
     env_.breach(session_kept.name, name + " has lost its session");
     if (const auto found = inboxes_.find(name); found != inboxes_.end()) found->second.was_told_of_loss = true;
+  }
+
+  /// The start of the payloads that follow a late subscriber's SUBACK.
+  static std::string greeting_of(const std::string& subscriber) { return "to " + subscriber + " from "; }
+
+  void on_subscribed(const sim::prop& client) {
+    if (client.numbers[late_number] == 0) return;
+    --publishing_;
+    for (std::size_t number = 0; number < publishers_.size(); ++number)
+      publishers_[number].publish(greeting_of(client.name) + std::to_string(number) + " 0");
   }
 
   void add_subscriber(const sim::prop& client) {
@@ -157,7 +168,6 @@ class mqtt_workload final : public sim::workload {
       if (client.kind == subscriber_table && client.numbers[late_number] == 1) {
         ++publishing_;
         env_.in.time().after(time_in_chaos(), [this, &client] {
-          --publishing_;
           if (!done_) add_subscriber(client);
         });
       }
@@ -177,7 +187,8 @@ class mqtt_workload final : public sim::workload {
     for (const auto& [name, received] : inboxes_)
       for (const auto& payload : acknowledged_)
         if (!received.was_told_of_loss && !received.payloads.contains(payload) &&
-            (!received.is_late || retainers_.contains(payload.substr(0, payload.rfind(' ')))))
+            (!received.is_late || payload.starts_with(greeting_of(name)) ||
+             retainers_.contains(payload.substr(0, payload.rfind(' ')))))
           return std::string(name).append(" never received \"").append(payload).append("\"");
     return {};
   }

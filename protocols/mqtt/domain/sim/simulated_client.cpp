@@ -115,7 +115,7 @@ void simulated_client::on_data(bytes_view data) {
 void simulated_client::on_packet(bytes_view packet) {
   const auto type = static_cast<packet_type>(static_cast<unsigned char>(packet[0]) >> 4U);
   if (type == packet_type::connack) return on_connack(packet);
-  subscribed_ = subscribed_ || type == packet_type::suback;
+  if (type == packet_type::suback && !std::exchange(subscribed_, true)) with_.on_subscribed();
   if (type > packet_type::pubcomp) return;
   auto protocol = version::v5;
   bytes scratch;

@@ -28,6 +28,7 @@ class simulated_client {
     std::function<void(const std::string& payload)> on_acknowledged;
     std::function<void(const message_view&)> on_message;
     std::function<void()> on_session_lost;
+    std::function<void()> on_subscribed;  ///< once
   };
 
   /// `env` must outlive it, and it must outlive the world's events.

@@ -119,6 +119,7 @@ result<bench_result> run_fleet_sessions(const bench_options& options) {
   runtime::random_source random(options.seed);
   curve readings{"a reading to a subscriber", "us of CPU", "stored sessions", {}};
   curve commands{"a command to a stored session", "us of CPU", "stored sessions", {}};
+  curve memory{"peak resident memory", "MiB", "stored sessions", {}};
   std::uint64_t created = 0;
   for (const auto sessions :
        {std::max<std::uint64_t>(2, options.scale / 10), std::max<std::uint64_t>(20, options.scale)}) {
@@ -134,6 +135,7 @@ result<bench_result> run_fleet_sessions(const bench_options& options) {
     delivery_load load(port, {.publishers = fleet_publishers(options)});
     BV_TRY(load.run(options.seconds / 2, pid));
     readings.points.emplace_back(sessions, load.cpu_us_per_message);
+    memory.points.emplace_back(sessions, peak_resident_mib(pid));
   }
   BV_TRY(publish_all(port, 1, 1, "on", false, [](auto) { return device_topic(0, "commands/run"); }));
   BV_TRY(receive_all(port, device_connect(0), 1));
@@ -151,7 +153,7 @@ result<bench_result> run_fleet_sessions(const bench_options& options) {
                  fmt::format(
                      "with ten times the sessions, a reading took {:.2f} times the CPU, and a command {:.2f} times",
                      growth(readings), growth(commands))},
-      .curves = {readings, commands}};
+      .curves = {memory, readings, commands}};
   BV_TRY(node.nodes.stop(broker_ready_within));
   return report;
 }

@@ -158,8 +158,8 @@ class service final : public edge::service {
                 [this](std::string_view client_id, std::string_view address, std::string_view why) {
                   if (!client_errors_.take()) return;
                   env_.log("a client was rejected or disconnected", {{"client", std::string(client_id)},
-                                                     {"address", std::string(address)},
-                                                     {"why", std::string(why)}});
+                                                                     {"address", std::string(address)},
+                                                                     {"why", std::string(why)}});
                 },
             .serve_will = std::bind_front(&authenticator::serve_will, &*access_),
             .node = node_->name,

@@ -20,7 +20,7 @@ std::unique_ptr<runtime::projection> make_registry();
 namespace registry_table {
 inline constexpr char devices = 'd';                             ///< <device>: its row
 inline constexpr char members = telemetry::group_members_table;  ///< <group>/<device>: empty
-inline constexpr char groups = telemetry::groups_table;                              ///< <group>: its row
+inline constexpr char groups = telemetry::groups_table;          ///< <group>: its row
 inline constexpr char rules = 'r';                               ///< <rule>: its definition
 inline constexpr char shelves = 's';                             ///< <shelf>: its mapping
 inline constexpr char attached = 'a';  ///< <device>/<group>, one of them empty: a plan with its rules and shelves

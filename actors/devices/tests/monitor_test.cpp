@@ -300,6 +300,7 @@ TEST_CASE("monitor: a series without a bucket gets the points of all buckets, an
     input.add(series, {start, 1}, start);
   const auto command = input.take_command({});
   std::vector<std::size_t> counts;
+  counts.reserve(watched.size());
   for (const auto& series : watched) counts.push_back(command.series.find(series)->points.size());
   CHECK(counts == std::vector<std::size_t>{3, 1, 1});
 }

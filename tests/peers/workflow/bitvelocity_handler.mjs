@@ -1,4 +1,4 @@
-// The workload as a remote handler. compare.mjs writes bv.ts beside this file.
+// The workload as a remote handler. measure.mjs writes bv.ts beside this file.
 import { aggregate, saga, serve, to } from "./bv.ts";
 
 const counter = aggregate("counter", {

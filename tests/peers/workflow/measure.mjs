@@ -1,20 +1,18 @@
-// node compare.mjs BV SECONDS NAME...: runs the work of `bv bench workflow` on each system in turn. See ./run.
+// node measure.mjs BV NAME FOLDER WARM_UP_SECONDS SECONDS: prints how many workflows of `bv bench workflow` a system runs per second.
+// ./run starts it, removes the folder, and kills whatever is left of its process group.
 import assert from "node:assert/strict";
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { openSync, readFileSync, writeFileSync } from "node:fs";
 import { Agent, request } from "node:http";
 import { createServer } from "node:net";
 import { join, resolve } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 
-const [program, seconds, ...names] = process.argv.slice(2);
-const counters = 10_000, steps = 5, warmUpMs = 3000, startLimitMs = 120_000;
+const [program, name, folder, warmUpSeconds, seconds] = process.argv.slice(2);
+const counters = 10_000, steps = 5, startLimitMs = 120_000;
 const agent = new Agent({ keepAlive: true });
 const children = [];
-let folder;
-process.on("exit", () => children.forEach((child) => child.kill("SIGKILL")));
-for (const signal of ["SIGINT", "SIGTERM"]) process.on(signal, () => process.exit(1));
 
 function start(command, words, environment = {}) {
   const log = openSync(join(folder, "log"), "a");
@@ -78,6 +76,14 @@ const systems = {
     return (_id, input) => post(ingress, "/five/run", input);
   },
 
+  // ./run has started PostgreSQL and created the counters.
+  async dbos() {
+    const [port] = await freePorts(1);
+    start(process.execPath, ["dbos_service.mjs", port]);
+    await whenReady(() => post(port, "/ready", { first: counters }));
+    return (id, input) => post(port, `/five-${id}`, input);
+  },
+
   async temporal() {
     const { Client, Connection } = await import("@temporalio/client");
     const [port] = await freePorts(1), address = `127.0.0.1:${port}`;
@@ -95,7 +101,7 @@ const systems = {
 async function measure(runWorkflow) {
   let runs = 0, sum = 0, best = 0;
   for (const clients of [64, 256]) {
-    const from = performance.now() + warmUpMs, until = from + seconds * 1000;
+    const from = performance.now() + warmUpSeconds * 1000, until = from + seconds * 1000;
     let finished = 0;
     await Promise.all(Array.from({ length: clients }, async () => {
       while (performance.now() < until) {
@@ -109,26 +115,16 @@ async function measure(runWorkflow) {
   // A counter that ends at n has returned 1 + 2 + … + n.
   const rounds = Math.floor(runs * steps / counters), ahead = runs * steps % counters;
   assert.equal(sum, counters * rounds * (rounds + 1) / 2 + ahead * (rounds + 1));
+  assert.ok(best > 0, "no workflow ended in the measured time: use longer loads, or an idle machine");
   return best;
 }
 
-async function throughputOf(name) {
-  folder = mkdtempSync(resolve("data-"));
-  try {
-    if (name !== "lua") return await measure(await systems[name]());
-    return JSON.parse(execFileSync(program, ["bench", "workflow", "--json", "--seconds", seconds, "--folder", folder])).value;
-  } catch (error) {
-    if (children.length > 0) console.error(readFileSync(join(folder, "log"), "utf8").slice(-4000));
-    throw error;
-  } finally {
-    await Promise.all(children.splice(0).map((child) => child.kill("SIGKILL") && once(child, "exit")));
-    rmSync(folder, { recursive: true });
-  }
+try {
+  console.log(await measure(await systems[name]()));
+} catch (error) {
+  if (children.length > 0) console.error(readFileSync(join(folder, "log"), "utf8").slice(-4000));
+  console.error(error);
+  process.exitCode = 1;
 }
-
-const results = {};
-for (const name of names) console.log(`${name}: ${(results[name] = await throughputOf(name)).toFixed(0)} workflows/s`);
-const peer = Math.max(results.restate ?? 0, results.temporal ?? 0);
-for (const name of names.filter((name) => peer > 0 && ["lua", "typescript"].includes(name)))
-  console.log(`${name}: ${(results[name] / peer).toFixed(1)} times the faster peer`);
-process.exit(0);  // the Temporal client would keep reconnecting
+await Promise.all(children.map((child) => child.kill("SIGKILL") && once(child, "exit")));
+process.exit();  // the Temporal client would keep reconnecting

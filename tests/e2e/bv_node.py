@@ -101,6 +101,13 @@ class Node:
     def log(self):
         return self.log_file.read_text(errors="replace")
 
+    def expect_logged(self, text):
+        """The node writes its log on another thread, so a line can follow the response that it belongs to."""
+        try:
+            eventually("it is logged", lambda: text in self.log)
+        except AssertionError:
+            raise AssertionError(f"the node has not logged {text!r}:\n{self.log_excerpt}") from None
+
     @property
     def log_excerpt(self):
         """The start of a sanitizer's report, which names the faulty access, or else the end of the log."""

@@ -338,7 +338,7 @@ class own_node_test(GatewayCase):
         node.spawn()
         self.addCleanup(node.process.kill)
         self.assertEqual(node.process.wait(START_TIMEOUT_S), 2)
-        self.assertIn("set its certificate and key, or insecure = true", node.log)
+        node.expect_logged("set its certificate and key, or insecure = true")
 
     def start_with_tls(self, **settings: str) -> tuple[Checked, Path, Path]:
         """Returns the node, the folder of its CA, and that of another CA which has issued the same names."""

@@ -67,7 +67,7 @@ class changed_rules_test(unittest.TestCase):
         self.node.spawn()
         self.assertEqual(self.node.process.wait(60), 1)
         self.node.process = None
-        self.assertIn(member, self.node.log)
+        self.node.expect_logged(member)
 
     def test_timers_at_one_instant_all_fire(self):
         self.assertTrue(add(self.run_with(delay=0), "a", 3))
@@ -115,7 +115,7 @@ class changed_rules_test(unittest.TestCase):
             self.assertTrue(add(self.node, tally, 250))
             end()
             self.run_with()
-            self.assertIn("rolled back", self.node.log)
+            self.node.expect_logged("rolled back")
             self.assertEqual((count(self.node, "a"), count(self.node, tally)), (1, 250))
 
     def test_a_restore_rolls_back_the_contracts_that_its_events_do_not_need(self):

@@ -152,7 +152,7 @@ class cluster_backup_test(unittest.TestCase):
         ended = eventually("one of them ends", lambda: [one for one in ("b", "c") if self.nodes[one].process.poll() is not None])
         for name in ended:
             self.assertEqual(self.nodes[name].process.returncode, 1)
-            self.assertIn("histories_differ", self.nodes[name].log)
+            self.nodes[name].expect_logged("histories_differ")
         for name in ("b", "c"):
             if name not in ended:
                 self.nodes[name].kill()

@@ -53,7 +53,7 @@ class contracts_test(unittest.TestCase):
         self.assertIn("product.Event.updated would be read as created", json.loads(bv("contracts", "check", "--json", self.data, code=1))["misread"])
         self.node.spawn()
         self.assertEqual(self.node.process.wait(TIMEOUT_S), 1)
-        self.assertIn("contract_changed", self.node.log)
+        self.node.expect_logged("contract_changed")
         self.node.process = None  # it ended as it should
 
         # A backup whose contracts were changed is not as it was made.

@@ -47,7 +47,7 @@ class encryption_test(unittest.TestCase):
         self.node.settings = settings
         self.node.spawn()
         self.assertEqual(self.node.process.wait(TIMEOUT_S), 1)
-        self.assertIn(code, self.node.log)
+        self.node.expect_logged(code)
         self.node.process = None  # its end was looked at
 
     def test_nothing_is_readable_without_the_key_and_all_is_there_with_it(self):

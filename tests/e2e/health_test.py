@@ -123,7 +123,7 @@ class health_test(unittest.TestCase):
         eventually("b tells", lambda: health(b) == "not_a_member", 2)
         self.assertEqual(b.process.wait(30), REMOVED)
         self.assertTrue(watch.after("b", removed + 1) <= {"not_a_member", "stopping", "unreachable"}, watch.after("b", removed + 1))
-        self.assertIn("this node was permanently removed from the cluster", b.log)
+        b.expect_logged("this node was permanently removed from the cluster")
         for name in nodes:
             self.assertLess(watch.longest_unready_s(name), 1)
         b.spawn()

@@ -132,7 +132,7 @@ class lua_views_test(unittest.TestCase):
         self.assertEqual(self.pages("huge", {"every": 26000}), [[25999], [51999]])
         self.assertEqual(self.query("total", "huge", {"before": 50000})["count"], 50000)
         self.assertEqual(self.query("total", "huge", {}, 500)["code"], "script_limit")
-        self.assertIn("give rows:list a key range", self.node.log)
+        self.node.expect_logged("give rows:list a key range")
         self.assertEqual(self.query("endless", "huge", {}, 500)["code"], "script_limit")
 
     def test_a_handler_lists_stored_rows_and_its_own_changes(self) -> None:

@@ -113,7 +113,7 @@ class members_test(unittest.TestCase):
         for _ in range(2):  # a supervisor starts it again
             copy.spawn()
             self.assertEqual(copy.process.wait(60), 1, copy.log[-3000:])
-            self.assertIn("data_folder_copied", copy.log)
+            copy.expect_logged("data_folder_copied")
             copy.process = None
         self.assertEqual(b.request("GET", "/readyz").status, 200)
         eventually("b is as it was", lambda: not self.look("a")["problems"])

@@ -198,7 +198,7 @@ class node_test(unittest.TestCase):
         node.process.send_signal(signal.SIGHUP)
         wrong = eventually("the log tells what is wrong", lambda: node.log_line("the previous config stays in effect"))
         self.assertEqual(wrong["problems"], "1")
-        self.assertIn(f'"place":"{config}:2"', node.log)
+        node.expect_logged(f'"place":"{config}:2"')
         for number in (signal.SIGUSR1, signal.SIGUSR2, signal.SIGALRM, signal.SIGPIPE, signal.SIGVTALRM, signal.SIGPROF, signal.SIGIO, signal.SIGXFSZ):
             node.process.send_signal(number)
         config.write_text("[http]\nbody_size_bytes_max = 4096\n[node]\nthreads = 3\n")
@@ -253,7 +253,7 @@ class node_test(unittest.TestCase):
             eventually("what is asked of it is refused, not left waiting", lambda: self.status_of(node, "/api/catalog/products") == 503)
             done = run_bv("admin", "--data-dir", str(self.folder / "data"), "reload")
             self.assertEqual(done.returncode, 0, done.stderr)
-            self.assertIn("no file descriptor is left", node.log)
+            node.expect_logged("no file descriptor is left")
         eventually("clients are let in again", lambda: self.status_of(node, "/api/catalog/products") == 200)
         self.assertNotIn("bv_http_accept_failures_total 0\n", node.request("GET", "/metrics").body.decode())
 

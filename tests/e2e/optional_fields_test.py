@@ -233,7 +233,7 @@ class stored_data(unittest.TestCase):
         self.node.spawn()
         self.assertEqual(self.node.process.wait(60), 1, self.node.log)
         self.node.process = None
-        self.assertIn("vegan is no longer optional", self.node.log)
+        self.node.expect_logged("vegan is no longer optional")
 
 
 if __name__ == "__main__":

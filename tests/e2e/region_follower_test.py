@@ -170,7 +170,7 @@ class region_follower_test(RegionCase):
         eventually("the follower has caught up", lambda: status_of(west)["self"]["followState"] == "following")
         check_data()
         self.assertIn("behind the primary's retention", run_bv(west, "region", "status").stdout)
-        self.assertIn("retention dropped events before this follower had them", west.log)
+        west.expect_logged("retention dropped events before this follower had them")
         self.assertEqual(west.request("GET", "/api/events?type=cart").json["code"], "offset_dropped")
         eventually("the follower erases the diary", lambda: "have been erased" in west.log)
         self.assertNotIn(secret.encode(), west.request("GET", "/api/events?type=diary").body)
@@ -197,7 +197,7 @@ class region_follower_test(RegionCase):
         east.operate("rejoin")
         east.wait_for_role("follower")
         self.assertEqual(east.first.request("GET", "/api/actors/diary/kept").json.get("text"), "before the cut")
-        self.assertIn("the log is copied again", east.first.log)
+        east.first.expect_logged("the log is copied again")
 
     @long_only
     def test_a_follower_without_a_type_of_the_primary_is_reported_and_cannot_be_switched_to(self):

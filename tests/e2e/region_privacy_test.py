@@ -33,7 +33,7 @@ class region_privacy_test(unittest.TestCase):
         self.west.spawn()
         self.assertNotEqual(self.west.process.wait(30), 0)
         self.west.process = None  # close() expects exit code 0
-        self.assertIn("a copy of the primary region's key file", self.west.log)
+        self.west.expect_logged("a copy of the primary region's key file")
         self.assertNotEqual(run_bv(self.east, "region", "switch").returncode, 0)
         self.assertEqual(readiness_of(self.east), "ready")
 

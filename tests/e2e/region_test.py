@@ -157,7 +157,7 @@ class region_test(RegionCase):
         alone = Node(follower.folder, FIXTURE | {"BV_CLUSTER_SHARDS": 4}, starts=follower.starts)
         alone.spawn()
         self.assertEqual(alone.process.wait(60), 1)
-        self.assertIn("region_required", alone.log)
+        alone.expect_logged("region_required")
 
     @long_only
     def test_an_existing_cluster_can_only_become_the_primary(self):
@@ -171,7 +171,7 @@ class region_test(RegionCase):
         mistaken = Node(regions.east.first.folder, with_region[0] | {"BV_REGION_STARTS_AS": "follower"})
         mistaken.spawn()
         self.assertEqual(mistaken.process.wait(60), 1)
-        self.assertIn("region_mismatch", mistaken.log)
+        mistaken.expect_logged("region_mismatch")
         for node, settings in zip(regions.east.nodes, with_region):
             node.settings = settings
         self.wait_for_mugs(regions.start().west, "ann", 1)
@@ -185,7 +185,7 @@ class region_test(RegionCase):
                     failing = Node(node.folder, node.settings | {key: f"127.0.0.1:{taken.getsockname()[1]}"})
                     failing.spawn()
                     self.assertEqual(failing.process.wait(60), 1, failing.log)
-                    self.assertIn("listen_failed", failing.log)
+                    failing.expect_logged("listen_failed")
 
     @long_only
     def test_only_the_primary_delivers_webhooks_and_serves_mqtt(self):
@@ -258,7 +258,7 @@ class region_test(RegionCase):
         east, west = regions.east.first, regions.west.first
         west.spawn()
         self.assertEqual(west.process.wait(60), 1)
-        self.assertIn("key_file_unreadable", west.log)
+        west.expect_logged("key_file_unreadable")
         shutil.copy(east.folder / "access.keys", west.folder)
         west.spawn()
         west.wait_until_ready()

@@ -127,7 +127,7 @@ class remote_faults_test(unittest.TestCase):
         node = self.node(self.meter, puppet)
         cases = ((ODD, 1), (-ODD, 0), (ODD // 3, 3), (2**53 - 1, 1))
         self.assertEqual([multiply(node, "exact", *case).status for case in cases], [500, 500, 500, 200])
-        self.assertIn("rounds integers", node.log)
+        node.expect_logged("rounds integers")
         puppet.say = each(answer)
         self.assertEqual([multiply(node, "exact", *case).status for case in cases], [200] * 4)
 

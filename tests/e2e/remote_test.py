@@ -234,7 +234,7 @@ class remote_test(unittest.TestCase):
         suspend(handler.process.pid)
         for order in ("given-up", "o1"):
             self.assert_refused(sell(node, "s1", order), 503, "handler_unavailable")
-        self.assertIn("did not respond within 500 ms", node.log)
+        node.expect_logged("did not respond within 500 ms")
         self.assertEqual(node.request("GET", "/readyz").status, 200)
         handler.process.send_signal(signal.SIGCONT)
         eventually("the same key is decided anew", lambda: sell(node, "s1", "o1").ok)
@@ -273,7 +273,7 @@ class remote_test(unittest.TestCase):
             answer = sell(node, "s1", "second")
             self.assert_refused(answer, status, code)
             self.assertNotIn(b"secret", answer.body)
-        self.assertIn("events[0].stolen", node.log)
+        node.expect_logged("events[0].stolen")
         liar.say = each(selling(1))
         self.assertEqual(sell(node, "s1", "second").json["version"], 2)
         self.assertEqual(len(orders_of(node, "s1")), 2)

@@ -62,8 +62,8 @@ class retention_test(unittest.TestCase):
         node = self.node("one", BV_RETENTION_KEEP="product 90d")
         node.spawn()
         self.assertNotEqual(node.process.wait(60), 0)
-        self.assertIn("retention_impossible", node.log)
-        self.assertIn("product_search", node.log)
+        node.expect_logged("retention_impossible")
+        node.expect_logged("product_search")
         node.process = None
 
 

@@ -106,7 +106,7 @@ class run_expiry_test(unittest.TestCase):
         node = self.node("one", BV_RUNTIME_REMEMBER_FOR_S="2")
         node.spawn()
         self.assertNotEqual(node.process.wait(60), 0)
-        self.assertIn("retention_impossible", node.log)
+        node.expect_logged("retention_impossible")
         node.process = None
 
 

@@ -124,7 +124,7 @@ class saga_faults_test(unittest.TestCase):
         self.deploy(node, charging("charge"))
         self.store(node, [7])
         self.expect_charges(node, range(8))
-        self.assertIn("lua_charge was not deployed from", node.log)
+        node.expect_logged("lua_charge was not deployed from")
 
         self.deploy(node, charging("replayed", "replay_history = true,"))
         self.expect_charges(node, [*range(8)] * 2)

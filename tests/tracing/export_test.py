@@ -126,8 +126,8 @@ class ExportTest(unittest.TestCase):
                                BV_TRACING_ZIPKIN_HEADERS=f"file:{self.folder}/headers")
         self.send_command(node)
         eventually("both failures are logged", lambda: node.log.count("cannot export spans") == 2)
-        self.assertIn("the response is a web page", node.log)
-        self.assertIn(f"the headers in file:{self.folder}/headers: a header must be NAME=VALUE", node.log)
+        node.expect_logged("the response is a web page")
+        node.expect_logged(f"the headers in file:{self.folder}/headers: a header must be NAME=VALUE")
         self.assertEqual(metric(node, "spans_exported_total"), 0)
 
     def test_a_config_check_warns_of_ignored_variables(self) -> None:

@@ -185,7 +185,7 @@ class sink_test(unittest.TestCase):
         self.write(node.start(), 1)
         self.wait_for_log(node)
         self.assertEqual(self.diaries(), ["d0", "d0", "d1"])
-        self.assertIn("events_undone", node.log)
+        node.expect_logged("events_undone")
 
     def test_a_promotion_removes_the_rows_of_lost_events(self) -> None:
         self.define_diary()

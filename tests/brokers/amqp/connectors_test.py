@@ -138,7 +138,7 @@ class connectors_test(AmqpCase):
         health = node.request("GET", "/readyz")
         self.assertEqual(health.status, 200)
         self.assertIn(b"connector_failing", health.body)
-        self.assertIn("amqp_access_refused", node.log)
+        node.expect_logged("amqp_access_refused")
         self.assertNotIn("hunter2", node.log)
         self.password_file.write_text(PASSWORD)
         for name in ("out", "in"):

@@ -145,7 +145,7 @@ class PositionsTest(KafkaCase):
         stop = self.wait_for_stop(0)
         self.assertEqual(stop["endOffset"], 1000)
         self.assertIn(f'deleted the offsets 1 to {stop["oldestOffset"] - 1} ', stop["reason"])
-        self.assertIn(stop["reason"], self.node.log)
+        self.node.expect_logged(stop["reason"])
         self.assertRegex(self.bv("show", "kafka.stock"), "commands/0 +stopped at offset 1: " + re.escape(stop["reason"]))
         self.wait_for_commit(3)
         self.assertEqual((self.stock(0), self.stock(1)), (1, 2))

@@ -104,7 +104,7 @@ class clock_test(unittest.TestCase):
         eventually("c reports its clock", lambda: readiness_of(c) == "clock_skewed")
         eventually("c leads nothing", lambda: set(self.cluster.leaders("a")) <= {"a", "b"})
         self.assertAlmostEqual(metrics_of(c)["bv_clock_offset_seconds"], shift_s, delta=5)
-        self.assertIn("clock_skewed", c.log)
+        c.expect_logged("clock_skewed")
         self.assertEqual(run_bv(c, "admin", "clock", "accept").returncode, 1)
         self.check_unharmed(a)
         self.clocks["c"].shift(0)

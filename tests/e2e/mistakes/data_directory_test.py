@@ -76,7 +76,7 @@ class data_directory_test(unittest.TestCase):
         node, mistaken = self.single(), self.single("mistaken")
         self.assertIn("starts empty", self.bv("node", "--check", env=node.environment()))
         write(node.start(), 1)
-        self.assertIn("starts empty", node.log)
+        node.expect_logged("starts empty")
         self.assertNotIn("starts empty", self.bv("node", "--check", env=node.environment()))
         self.admin(node, "backup", "--to", data(mistaken))
         self.assert_rejected(mistaken, "data_dir_is_backup", "bv admin restore")

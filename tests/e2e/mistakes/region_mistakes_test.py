@@ -64,7 +64,7 @@ class region_mistakes_test(unittest.TestCase):
         node.spawn()
         self.assertEqual(node.process.wait(START_TIMEOUT_S), 1)
         node.process = None
-        self.assertIn(f'starts_as = \\"{role}\\"', node.log)
+        node.expect_logged(f'starts_as = \\"{role}\\"')
         node.settings["BV_REGION_STARTS_AS"] = role
 
     def check_copy_is_ignored(self, east, west, copy):

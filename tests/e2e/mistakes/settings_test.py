@@ -72,7 +72,7 @@ class settings_test(unittest.TestCase):
         a, b = cluster.nodes.values()
         a.settings["BV_RETENTION_WAY_BACK"] = "2d"
         cluster.start()
-        self.assertIn("node a and this node differ in [retention] way_back;", b.log)
+        b.expect_logged("node a and this node differ in [retention] way_back;")
         self.assertIn("[retention] way_back", admin(a, "doctor", 1))
         b.close()
         b.settings["BV_RETENTION_WAY_BACK"] = "48h"

@@ -254,7 +254,7 @@ class config_test(BrokerCase):
             node.spawn()
             self.addCleanup(node.stop)
             self.assertNotEqual(node.process.wait(60), 0)
-            self.assertIn(expected, node.log)
+            node.expect_logged(expected)
 
     def test_the_broker_is_off_by_default(self) -> None:
         node = Node(self.folder(), hosting())

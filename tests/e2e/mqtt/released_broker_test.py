@@ -19,7 +19,7 @@ class released_broker_test(BrokerCase):
         self.addCleanup(node.close)
         node.start()
         eventually("only the member of the group is in memory", lambda: 0 < metric(node, "state_bytes") < 500)
-        self.assertIn("partitions has no effect", node.log)
+        node.expect_logged("partitions has no effect")
         self.assertTrue(node.request("POST", "/api/actors/bv_broker/main/setPartitions", {"count": 8}, "ann").ok)
         for number in range(4):
             self.client(f"new-{number}").publish("commands/run", "new")

@@ -297,7 +297,7 @@ class partial_backup_test(unittest.TestCase):
         alone.spawn()
         self.addCleanup(alone.process.kill)
         self.assertEqual(alone.process.wait(TIMEOUT_S), 1)
-        self.assertIn("restored_part", alone.log)
+        alone.expect_logged("restored_part")
         restore(b, "later", "2/3")
         check_transfers(self.start(cluster)[2])
 

@@ -102,7 +102,7 @@ class outside_services_test(unittest.TestCase):
 
     def test_a_push_service_gets_one_token_and_the_pause_that_it_asks_for(self) -> None:
         self.start(BV_PUSH_CONTACT="mailto:ops@localhost", BV_MAIL_EHLO_NAME="out.shop.example")
-        self.assertIn("[push] contact has no public domain name", self.node.log)
+        self.node.expect_logged("[push] contact has no public domain name")
         self.pushes.statuses, self.pushes.retry_after = {"/busy": 429}, {"/busy": "3600"}
         letter = self.letter_after_order("ann", self.pushes.origin + "/busy")
         self.assertGreaterEqual(datetime.fromisoformat(letter["nextAt"]) - datetime.fromisoformat(letter["writtenAt"]), timedelta(hours=1))

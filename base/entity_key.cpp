@@ -48,8 +48,12 @@ tl::unexpected<error> invalid_part(std::string_view name, std::string_view part,
 result<void> check_parts(std::string_view tenant, std::string_view type, std::string_view id) {
   if (!is_valid_part(tenant, of_names)) return invalid_part("tenant", tenant, of_names);
   if (!is_valid_part(type, of_names)) return invalid_part("type", type, of_names);
-  if (!is_valid_part(id, of_ids)) return invalid_part("id", id, of_ids);
-  return {};
+  if (entity_key::is_id(id)) return {};
+  if (id.find(placement_marker) == std::string_view::npos) return invalid_part("id", id, of_ids);
+  return failure(error_kind::invalid, "bad_address",
+                 "an id with a placement key has the form NAME!at=KEY and at most 128 characters; both parts may hold "
+                 "ASCII letters, digits and . _ : ~ - @ + | ' & = # only",
+                 "id");
 }
 
 }  // namespace
@@ -73,7 +77,10 @@ entity_key entity_key::trusted(std::string_view tenant, std::string_view type, s
   return *std::move(key);
 }
 
-bool entity_key::is_id(std::string_view id) { return is_valid_part(id, of_ids); }
+bool entity_key::is_id(std::string_view id) {
+  return id.size() <= part_size_max &&
+         all_id_segments(id, [](std::string_view segment) { return is_valid_part(segment, of_ids); });
+}
 
 result<entity_key> entity_key::parse(std::string_view canonical) {
   entity_key key;

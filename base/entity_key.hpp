@@ -11,9 +11,38 @@
 
 namespace bv {
 
+/// An ID of the form `NAME!at=KEY` has a placement key. Entities with the same key are on the same shard, whatever
+/// their types and names (ADR 0070). No ID of release 0.3.0 can contain the marker.
+inline constexpr std::string_view placement_marker = "!at=";
+
+/// The text after the last marker. Empty if `id` has none.
+constexpr std::string_view placement_key_of(std::string_view id) {
+  const auto at = id.find('!') == std::string_view::npos ? std::string_view::npos : id.rfind(placement_marker);
+  return at == std::string_view::npos ? std::string_view() : id.substr(at + placement_marker.size());
+}
+
+inline std::string with_placement_key(std::string name, std::string_view key) {
+  return name.append(placement_marker).append(key);
+}
+
+/// The regular expression of an ID with optional placement keys, whose other parts match `segment`.
+inline std::string pattern_with_placement_keys(const std::string& segment) {
+  return segment + "(" + std::string(placement_marker) + segment + ")*";
+}
+
+/// Whether `predicate` is true of the texts before, between and after the markers of `id`.
+template <class Predicate>
+bool all_id_segments(std::string_view id, const Predicate& predicate) {
+  for (auto at = id.find(placement_marker); at != std::string_view::npos; at = id.find(placement_marker)) {
+    if (!predicate(id.substr(0, at))) return false;
+    id.remove_prefix(at + placement_marker.size());
+  }
+  return predicate(id);
+}
+
 /// The address of one aggregate: `{tenant, type, id}`, held in its canonical form `tenant/type/id`.
 /// Each part is 1 to 128 bytes of `[A-Za-z0-9._:~-]`, an id also of `@+|'&=#`, so the form needs no escapes and
-/// sorts by tenant, then type, then id.
+/// sorts by tenant, then type, then id. An id may end with a placement key.
 class entity_key {
  public:
   static constexpr std::size_t part_size_max = 128;
@@ -39,7 +68,7 @@ class entity_key {
   [[nodiscard]] std::string_view tenant() const { return slice(0, tenant_size_); }
   [[nodiscard]] std::string_view type() const { return slice(tenant_size_ + 1U, type_size_); }
   [[nodiscard]] std::string_view id() const { return slice(tenant_size_ + type_size_ + 2U, text_.size()); }
-  /// `type/id`: what the shard is chosen by.
+  /// `type/id`: what the shard is chosen by, unless the id has a placement key.
   [[nodiscard]] std::string_view type_and_id() const { return slice(tenant_size_ + 1U, text_.size()); }
   [[nodiscard]] bool empty() const { return text_.empty(); }
 

@@ -50,6 +50,7 @@ runtime_sources = files(
   'shards/shard_states.cpp', 'shards/shard_time.cpp', 'shards/shard_waits.cpp', 'shards/wake_schedule.cpp',
   'shards/rule_revisions.cpp', 'shards/shard_memory.cpp', 'shards/shard_revisions.cpp', 'shards/shard_rules.cpp',
   'replicas/clock_leadership.cpp', 'replicas/brief_mail.cpp', 'shards/shard_inline.cpp', 'turns/inline_actor.cpp',
+  'turns/executors.cpp', 'turns/run_queue.cpp',
   'partial/call_exchange.cpp', 'partial/event_coding.cpp', 'partial/feed_source.cpp', 'partial/feed_subscriber.cpp',
   'partial/feed_tail.cpp', 'partial/remote_reads.cpp', 'partial/remote_views.cpp', 'partial/shard_calls.cpp',
   'node/feeds/committed_log_feeds.cpp', 'node/feeds/membership_keeper_spread.cpp', 'node/feeds/node_feeds.cpp',

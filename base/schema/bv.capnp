@@ -88,6 +88,8 @@ annotation generated @0xb1e7c0a1d5f0400d (field) :Void;
 # A Text that the API gateway fills with a new ID, unless the client supplies one.
 annotation drawn @0xb1e7c0a1d5f04019 (field) :Void;
 # With $generated: the ID must be unguessable, so clients may not supply it.
+annotation placed @0xb1e7c0a1d5f04082 (field) :Void;
+# With $generated: under `[node] placement_keys`, the ID gets a placement key, so that the entities and sagas named after it share a shard.
 annotation tombstone @0xb1e7c0a1d5f04013 (field) :Void;
 # A Bool of State that hides the entity: while it is true, GET returns 404. Its events are kept, unlike with $deletes.
 

@@ -191,6 +191,7 @@ field type_builder::read(capnp::StructSchema::Field member) {
   made.if_absent = noted_text(notes, vocabulary::if_absent);
   made.instant = noted(notes, vocabulary::instant).has_value();
   made.generated = noted(notes, vocabulary::generated).has_value();
+  made.placed = noted(notes, vocabulary::placed).has_value();
   made.drawn = noted(notes, vocabulary::drawn).has_value();
   made.tombstone = noted(notes, vocabulary::tombstone).has_value();
   made.internal = noted(notes, vocabulary::internal).has_value();

@@ -108,6 +108,7 @@ struct field {
   /// Of an optional number, Bool or enum (type_builder.hpp): the place of its union's discriminant in the data
   /// section, in 16-bit units. A scalar from Lua can be `optional` without one; it is then 0 if it was omitted.
   std::optional<std::uint32_t> presence_slot = {};
+  bool placed = false;  ///< `$Bv.placed`: a generated ID may get a placement key
 };
 
 /// A struct, or a struct that is just one unnamed union: then exactly one of the fields is there.

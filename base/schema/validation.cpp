@@ -10,6 +10,7 @@
 #include <limits>
 
 #include "base/assert.hpp"
+#include "base/entity_key.hpp"
 #include "base/text/utf8.hpp"
 
 namespace bv::schema {
@@ -56,34 +57,49 @@ tl::unexpected<error> too_long(std::string_view field, std::uint32_t max, std::s
 }
 
 /// Most patterns are one character class with a count, such as `[A-Z]{3}`, and a call of RE2 costs far more than their
-/// short texts. This remembers the ASCII characters that RE2 has accepted. It never rejects a text. Threads: any.
+/// short texts. This remembers the ASCII characters that RE2 has accepted. It never rejects a text. It also
+/// knows `CLASS+(!at=CLASS+)*`, an ID with a placement key. Threads: any.
 class pattern::repeated_class {
  public:
   /// Null if the expression has another form.
   static repeated_class* make(const char* expression) {
     static const re2::RE2 form(R"(\[[^\[\]]+\](?:([*+])|\{([1-9][0-9]{0,2})\}))");
+    const std::string_view text = expression;
+    const std::string segment(text.substr(0, text.find("+(") + 1));
+    const bool is_id = text == pattern_with_placement_keys(segment);
     std::string quantifier;
     std::string count;
-    if (!re2::RE2::FullMatch(expression, form, &quantifier, &count)) return nullptr;
-    if (quantifier.empty()) return new repeated_class(std::stoul(count), std::stoul(count));
-    return new repeated_class(quantifier == "+" ? 1 : 0, std::numeric_limits<std::size_t>::max());
+    if (!re2::RE2::FullMatch(is_id ? segment.c_str() : expression, form, &quantifier, &count)) return nullptr;
+    if (quantifier.empty()) return new repeated_class(std::stoul(count), std::stoul(count), false);
+    return new repeated_class(quantifier == "+" ? 1 : 0, std::numeric_limits<std::size_t>::max(), is_id);
   }
 
   [[nodiscard]] bool accepts(std::string_view text) const {
+    return is_id_ ? all_id_segments(text, [this](auto segment) { return accepts_segment(segment); })
+                  : accepts_segment(text);
+  }
+  void learn(std::string_view matching_text) {
+    const auto learn_segment = [this](std::string_view segment) {
+      for (const unsigned char c : segment)
+        if (c < members_.size() && !members_[c].load(std::memory_order_relaxed))
+          members_[c].store(true, std::memory_order_relaxed);
+      return true;
+    };
+    is_id_ ? all_id_segments(matching_text, learn_segment) : learn_segment(matching_text);
+  }
+
+ private:
+  repeated_class(std::size_t size_min, std::size_t size_max, bool is_id)
+      : size_min_(size_min), size_max_(size_max), is_id_(is_id) {}
+
+  [[nodiscard]] bool accepts_segment(std::string_view text) const {
     return text.size() >= size_min_ && text.size() <= size_max_ && std::ranges::all_of(text, [this](unsigned char c) {
              return c < members_.size() && members_[c].load(std::memory_order_relaxed);
            });
   }
-  void learn(std::string_view matching_text) {
-    for (const unsigned char c : matching_text)
-      if (c < members_.size() && !members_[c].load(std::memory_order_relaxed))
-        members_[c].store(true, std::memory_order_relaxed);
-  }
-
- private:
-  repeated_class(std::size_t size_min, std::size_t size_max) : size_min_(size_min), size_max_(size_max) {}
 
   const std::size_t size_min_, size_max_;
+  const bool is_id_;
   std::array<std::atomic<bool>, 128> members_{};
 };
 

@@ -29,6 +29,7 @@ inline constexpr std::uint64_t sender = 0xb1e7c0a1d5f04015;
 inline constexpr std::uint64_t entity_id = 0xb1e7c0a1d5f04016;
 inline constexpr std::uint64_t if_absent = 0xb1e7c0a1d5f04017;
 inline constexpr std::uint64_t media_types = 0xb1e7c0a1d5f04018;
+inline constexpr std::uint64_t placed = 0xb1e7c0a1d5f04082;
 inline constexpr std::uint64_t drawn = 0xb1e7c0a1d5f04019;
 inline constexpr std::uint64_t timer = 0xb1e7c0a1d5f0401a;
 inline constexpr std::uint64_t rejects = 0xb1e7c0a1d5f0401b;
@@ -62,7 +63,7 @@ inline constexpr std::uint64_t notifies = 0xb1e7c0a1d5f04081;
 inline constexpr const char* for_anybodys = ":any";
 
 /// What $entityId stands for: what entity_key takes as an id.
-inline constexpr const char* entity_id_pattern = "[A-Za-z0-9._:~@+|'&=#-]+";
+inline constexpr const char* entity_id_pattern = "[A-Za-z0-9._:~@+|'&=#-]+(!at=[A-Za-z0-9._:~@+|'&=#-]+)*";
 inline constexpr std::uint32_t entity_id_size_max = 128;
 
 }  // namespace bv::schema::vocabulary

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <algorithm>
+#include <cstdint>
 #include <string_view>
 #include <utility>
 #include <vector>
@@ -22,10 +23,20 @@ inline error no_such_entity(const entity_key& entity) {
           {}};
 }
 
+/// What a node does with IDs that have a placement key (base/entity_key.hpp).
+enum class placement_keys : std::uint8_t {
+  rejected,   ///< an earlier release must be able to open its data
+  accepted,   ///< from clients
+  generated,  ///< also for `$Bv.placed` fields
+};
+
 /// The contracts of the node, by type.
 class contract_book {
  public:
-  explicit contract_book(std::vector<const schema::aggregate_contract*> all) : all_(std::move(all)) {}
+  explicit contract_book(std::vector<const schema::aggregate_contract*> all,
+                         placement_keys keys = placement_keys::accepted)
+      : all_(std::move(all)), keys_(keys) {}
+  [[nodiscard]] placement_keys placement() const { return keys_; }
   [[nodiscard]] const std::vector<const schema::aggregate_contract*>& all() const { return all_; }
   /// Null if there is none.
   [[nodiscard]] const schema::aggregate_contract* find(std::string_view type) const {
@@ -42,6 +53,7 @@ class contract_book {
 
  private:
   std::vector<const schema::aggregate_contract*> all_;
+  placement_keys keys_;
 };
 
 }  // namespace bv::edge

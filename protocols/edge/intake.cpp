@@ -3,15 +3,22 @@
 #include <utility>
 
 #include "base/ean13.hpp"
+#include "base/entity_key.hpp"
 #include "base/hash.hpp"
 #include "protocols/edge/ids.hpp"
 #include "protocols/edge/principal.hpp"
 
 namespace bv::edge {
+namespace {
 
-naming naming_of(std::string_view command_id, std::string_view type, std::string_view principal) {
+/// Hexadecimal digits: 64 keys for each shard of the largest cluster.
+constexpr std::size_t generated_key_size = 4;
+
+}  // namespace
+
+naming naming_of(std::string_view command_id, std::string_view type, std::string_view principal, placement_keys keys) {
   return {[=](std::string_view field) { return made_id(command_id, type, field); },
-          [=](std::string_view own) { return own_command_id(principal, own); }};
+          [=](std::string_view own) { return own_command_id(principal, own); }, keys == placement_keys::generated};
 }
 
 naming naming_of_client(std::function<std::string(std::string_view field)> make_id) {
@@ -22,6 +29,9 @@ result<schema::made_ids> take_in(schema::message_draft& said, const schema::aggr
                                  const schema::command_type& command, const naming& how,
                                  runtime::command_request& request) {
   auto made = schema::make_ids(command, how.make_id);
+  for (auto& [name, id] : made)
+    if (how.adds_placement_keys && command.parameters->find(name)->placed)
+      id = with_placement_key(id, id.substr(0, generated_key_size));
   schema::fill_in(said, made);
   BV_ASSIGN(request.command, said.finish());
   BV_ASSIGN(const auto own, schema::take_own_id(made, contract, command, request.command));
@@ -45,7 +55,8 @@ result<taken_command> take_in(named_command said, const contract_book& contracts
   schema::message_draft draft(contract, *command);
   if (said.body) draft.set_body(*said.body);
   BV_ASSIGN(taken.made,
-            take_in(draft, contract, *command, naming_of(said.command_id, contract.name(), principal), taken.request));
+            take_in(draft, contract, *command,
+                    naming_of(said.command_id, contract.name(), principal, contracts.placement()), taken.request));
   return taken;
 }
 

@@ -18,11 +18,13 @@ struct naming {
   std::function<std::string(std::string_view field)> make_id;
   /// The command's own id if its client has brought an id for what it makes: then it acts once under that.
   std::function<std::string(std::string_view own)> own_id;
+  bool adds_placement_keys = false;  ///< to the IDs of `$Bv.placed` fields
 };
 
 /// The naming of a node, whatever the wire, for a command with the id `command_id` (may be empty) from `principal`.
 /// The texts must outlive it.
-naming naming_of(std::string_view command_id, std::string_view type, std::string_view principal);
+naming naming_of(std::string_view command_id, std::string_view type, std::string_view principal,
+                 placement_keys keys = placement_keys::accepted);
 /// That of a client, whose node knows him: `make_id` is his affair.
 naming naming_of_client(std::function<std::string(std::string_view field)> make_id);
 

@@ -13,7 +13,8 @@ namespace {
 constexpr std::size_t gzip_size_bytes_min = 1024;  // below, the packet count stays the same
 
 constexpr std::string_view exposed_fields =
-    "Bv-Consistency, ETag, Location, Retry-After, Idempotent-Replayed, Preference-Applied, WWW-Authenticate, "
+    "Bv-Consistency, Bv-Leader, ETag, Location, Retry-After, Idempotent-Replayed, Preference-Applied, "
+    "WWW-Authenticate, "
     "X-Correlation-Id, traceparent, RateLimit, RateLimit-Policy";
 
 /// draft-ietf-httpapi-ratelimit-headers: `t` is the time until there is more, not until there is all.

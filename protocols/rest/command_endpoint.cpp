@@ -15,6 +15,7 @@
 #include "protocols/http/core/problem.hpp"
 #include "protocols/http/identity.hpp"
 #include "protocols/http/negotiation.hpp"
+#include "protocols/rest/leader_hint.hpp"
 #include "runtime/refusal.hpp"
 
 namespace bv::rest {
@@ -35,7 +36,8 @@ struct exchange_of_command {
 };
 using shared_exchange = std::shared_ptr<exchange_of_command>;
 
-response accepted(const runtime::receipt& receipt, response answer) {
+response accepted(const exchange_of_command& about, const runtime::receipt& receipt, response answer) {
+  add_leader_hint(answer, about.entities, about.entity);
   answer.etag = http::version_tag(receipt.version);
   answer.add("Cache-Control", "no-store");
   if (!receipt.location.empty()) answer.add("Location", receipt.location);
@@ -45,9 +47,10 @@ response accepted(const runtime::receipt& receipt, response answer) {
 
 void answer_with_receipt(const shared_exchange& about, runtime::receipt receipt) {
   about->answer.send([about, receipt = std::move(receipt)] {
-    return accepted(receipt, http::json_response(about->success,
-                                                 schema::receipt_json(about->contract, about->entity, receipt.version,
-                                                                      receipt.events, about->made)));
+    return accepted(
+        *about, receipt,
+        http::json_response(about->success, schema::receipt_json(about->contract, about->entity, receipt.version,
+                                                                 receipt.events, about->made)));
   });
 }
 
@@ -60,7 +63,7 @@ void answer_with_state(const shared_exchange& about, runtime::receipt receipt) {
         about->answer.send([about, receipt = std::move(receipt), seen = *std::move(seen)] {
           auto body = schema::to_json(about->contract.state(), seen.state, schema::instants::milliseconds);
           if (!body) return about->answer.problem_of(body.error());
-          auto answer = accepted(receipt, http::json_response(about->success, *std::move(body)));
+          auto answer = accepted(*about, receipt, http::json_response(about->success, *std::move(body)));
           answer.etag = http::version_tag(seen.version);
           answer.add("Preference-Applied", "return=representation");
           return answer;
@@ -85,7 +88,7 @@ void answer_with_ending(const shared_exchange& about, edge::ending ended) {
   about->answer.send([about, ended = std::move(ended)] {
     auto body = schema::to_json(ended.of->state(), ended.made.state, schema::instants::milliseconds);
     if (!body) return about->answer.problem_of(body.error());
-    auto answer = accepted(ended.told, http::json_response(200, *std::move(body)));
+    auto answer = accepted(*about, ended.told, http::json_response(200, *std::move(body)));
     answer.etag = http::version_tag(ended.made.version);
     answer.add("Content-Location", ended.told.location);
     answer.add("Preference-Applied", "wait=" + std::to_string(about->wait_s));
@@ -151,7 +154,8 @@ class command_endpoint final : public endpoint {
       else
         draft.set_from_text(route_.parameters[i], asked.values[i]);
     }
-    const auto names = edge::naming_of(command_id, route_.contract->name(), who.principal());
+    const auto names =
+        edge::naming_of(command_id, route_.contract->name(), who.principal(), around_.door.contracts().placement());
     const auto made = edge::new_entity_id(route_.entity, route_.prefix, names);
     if (!made.empty()) id = made;
     if (route_.entity == schema::entity_source::principal) {

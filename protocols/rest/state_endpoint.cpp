@@ -1,4 +1,5 @@
 #include "protocols/rest/state_endpoint.hpp"
+#include "protocols/rest/leader_hint.hpp"
 
 #include "base/hash.hpp"
 #include "base/schema/file_answer.hpp"
@@ -57,7 +58,8 @@ void serve_state(const environment& around, const schema::aggregate_contract& co
   if (!times) return asked.answer.fail(times.error());
   // Erasure empties personal fields without a new version, so a client must not keep such a state.
   const bool erasable = !around.door.callers().believes() && schema::has_personal(contract.state());
-  auto view = [erasable, answer = asked.answer, times = *times, contract = &contract, must_exist, entity = *entity,
+  auto view = [erasable, entities = &around.door.entities(), answer = asked.answer, times = *times,
+               contract = &contract, must_exist, entity = *entity,
                if_none_match = erasable ? std::string() : asked.asked.headers.joined("If-None-Match")](
                   result<runtime::entity_view> seen) {
     answer.send([=, seen = std::move(seen)] {
@@ -68,8 +70,9 @@ void serve_state(const environment& around, const schema::aggregate_contract& co
       if (http::same_tag(if_none_match, tag)) return marked(tagged({}, tag, if_none_match), seen->stale);
       auto body = schema::to_json(contract->state(), seen->state, times);
       if (!body) return answer.problem_of(body.error());
-      return marked(tagged(http::json_response(200, *std::move(body)), tag, {}, erasable ? "no-store" : revalidate),
-                    seen->stale);
+      auto found = http::json_response(200, *std::move(body));
+      add_leader_hint(found, *entities, entity);
+      return marked(tagged(std::move(found), tag, {}, erasable ? "no-store" : revalidate), seen->stale);
     });
   };
   around.door.entities().view(asked.answer.who(), {.entity = *std::move(entity), .wanted = *wanted}, std::move(view));

@@ -3,6 +3,7 @@
 #include <chrono>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <stop_token>
@@ -71,6 +72,11 @@ class json_client {
   /// The same, for a client whose commands, states and queries are tried again; a command under one id.
   static result<std::unique_ptr<json_client>> connect(const std::string& address, const json_client_options& how,
                                                       const json_session& session);
+  /// The same, for a cluster. `nodes` has its nodes' addresses by name. An entity's commands and reads go to the node
+  /// that leads its shard, once a response has named that node. Everything else goes to `address`.
+  static result<std::unique_ptr<json_client>> connect(const std::string& address, const json_client_options& how,
+                                                      const json_session& session,
+                                                      const std::map<std::string, std::string>& nodes);
   ~json_client();
 
   /// Sends a command with its parameters;

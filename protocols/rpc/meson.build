@@ -10,7 +10,7 @@ kj_args = get_option('b_sanitize') == 'none' ? [] : ['-Wno-maybe-uninitialized']
 client_sources += files(
   'batched_stream.cpp', 'contract_nodes.cpp', 'event_loop.cpp', 'follower_call.cpp', 'named.cpp', 'tls.cpp',
   'wire_values.cpp',
-  'client/link.cpp', 'client/remote_client.cpp',
+  'client/cluster_client.cpp', 'client/link.cpp', 'client/remote_client.cpp',
 )
 client_sources += rpc_schema
 json_client_source = files('client/json_client.cpp')

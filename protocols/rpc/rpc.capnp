@@ -44,8 +44,9 @@ struct Failure {
 
 interface Node {
   describe @0 () -> (contracts :Contracts);
-  ask @1 (command :Command) -> (answer :Receipt);
-  view @2 (entity :Text, patienceNs :UInt64, stale :Bool) -> (answer :View);
+  ask @1 (command :Command) -> (answer :Receipt, leader :Text);
+  # `leader`: in a cluster, the name of the node that leads the entity's shard. Requests to it need no forwarding.
+  view @2 (entity :Text, patienceNs :UInt64, stale :Bool) -> (answer :View, leader :Text);
   query @3 (name :Text, parameters :Data) -> (answer :Answer);
   history @4 (entity :Text, afterVersion :UInt64, countMax :UInt32) -> (answer :History);
   follow @5 (wanted :List(Interest), after :Text, follower :Follower, skipsDropped :Bool) -> (following :Following);

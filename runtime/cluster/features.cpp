@@ -3,6 +3,7 @@
 #include <string>
 
 #include "base/assert.hpp"
+#include "base/entity_key.hpp"
 
 namespace bv::runtime {
 namespace {
@@ -26,6 +27,7 @@ entry entry_of(feature what) {
     case feature::log_ranges: return {"log_ranges", 7};
     case feature::run_expiry: return {"run_expiry", 7};
     case feature::partial_copies: return {"partial_copies", 7};
+    case feature::placement_keys: return {"placement_keys", 7};
   }
   BV_ASSERT(false, "a feature has no level");
   return {};
@@ -44,6 +46,17 @@ result<void> feature_gate::raise(std::uint32_t level) {
   return failure(error_kind::conflict, "feature_level_too_low",
                  "the cluster is at feature level " + std::to_string(level) + ", but this version supports " +
                      std::to_string(own_) + ": start a newer version on this data directory");
+}
+
+result<void> feature_gate::check_id(std::string_view id) const {
+  const bool has_key = !speaks(feature::placement_keys) && !placement_key_of(id).empty();
+  if (!has_key && (speaks(feature::ids_of_people) || id.find_first_of("@+|'&=#") == id.npos)) return {};
+  const std::string what = has_key ? "a placement key" : "@ + | ' & = #";
+  return failure(error{error_kind::unavailable,
+                       "cluster_upgrading",
+                       "ids with " + what + " are accepted only after every node is upgraded; nothing was done",
+                       {},
+                       1000});
 }
 
 result<void> feature_gate::admit(const node_hello& other) const {

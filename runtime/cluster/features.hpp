@@ -26,6 +26,7 @@ enum class feature : std::uint8_t {
   log_ranges,       ///< data format 2: the log has range records, and is stored in compressed blocks
   run_expiry,       ///< saga runs before a shard's horizon do not exist (storage/expiry.hpp)
   partial_copies,   ///< a shard's log can be on its voters only; other nodes use feeds and calls (ADR 0064)
+  placement_keys,   ///< an entity's ID can choose its shard (ADR 0070)
 };
 
 /// The level from which on it is understood. Levels ascend and are never taken back.
@@ -52,6 +53,8 @@ class feature_gate {
   result<void> raise(std::uint32_t level);
   /// Error `feature_level_too_low`: the other one does not understand what is said here, or the other way round.
   [[nodiscard]] result<void> admit(const node_hello& other) const;
+  /// Error `cluster_upgrading`: some member could not read a log that has an entity with this ID.
+  [[nodiscard]] result<void> check_id(std::string_view id) const;
 
  private:
   const std::uint32_t own_;

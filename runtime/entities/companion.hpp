@@ -26,6 +26,10 @@ class companion_services {
   virtual void view(view_request request, view_handler answer) = 0;
   /// Runs `action` after `delay`. Not durable: what must survive is a wake-up of the state.
   virtual void after(duration delay, std::function<void()> action) = 0;
+  /// As after(), and may drop the action of the previous call. A dropped action costs no wake-up.
+  virtual void set_alarm(duration delay, std::function<void()> action) { after(delay, std::move(action)); }
+  /// May drop the action of set_alarm().
+  virtual void cancel_alarm() {}
   /// Wraps a handler so that another thread may call it, once: it then runs on the shard's actor, if the
   /// companion is still there.
   virtual std::function<void(result<bytes>)> on_shard(std::function<void(result<bytes>)> handler) = 0;

@@ -163,8 +163,10 @@ committed_log::committed_log(storage::store& store, std::uint16_t shard_count, b
     store_.derived->apply(durable.shard, durable.batch.index, std::move(durable.updates));
     on_committed(durable.shard, std::move(durable.batch));
   };
+  const auto durable_through = [this](storage::shard_id shard) { return store_.log->bounds(shard).last; };
   order_ = std::make_unique<commit_order>(
-      shard_count, commit_order::listener{std::bind_front(&followers::notify, append_followers_), publish});
+      shard_count,
+      commit_order::listener{std::bind_front(&followers::notify, append_followers_), publish, durable_through});
 }
 
 storage::event_offset committed_log::end(storage::shard_id shard) const {

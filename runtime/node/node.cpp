@@ -200,6 +200,14 @@ gossip* node::others() { return parts_->links ? &*parts_->links : nullptr; }
 
 ephemeral_channel& node::ephemeral() { return parts_->ephemeral; }
 
+std::string node::leader_of(const entity_key& entity) const {
+  if (!parts_->who) return {};
+  const auto leader = parts_->log.holdings()[shard_of(entity, parts_->options.shards)].leader.load();
+  const auto known = parts_->who->now();
+  const auto* const member = members::find(known->state, leader);
+  return member != nullptr ? member->name : std::string();
+}
+
 cluster_status node::cluster() const {
   cluster_status seen;
   if (!parts_->who) return seen;

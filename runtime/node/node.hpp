@@ -171,6 +171,8 @@ class node {
   [[nodiscard]] std::vector<std::pair<std::string, std::uint64_t>> event_counts() const;
   /// Nothing in it if the node is alone.
   [[nodiscard]] cluster_status cluster() const;
+  /// The name of the node that leads the entity's shard, as far as this one knows. Empty if the node is alone.
+  [[nodiscard]] std::string leader_of(const entity_key& entity) const;
   /// The same, after all nodes that are reached were asked how they stand: each shard as its leader sees it.
   /// Blocks, `at_most` so long if one of them does not answer. Not for the simulator.
   [[nodiscard]] cluster_status survey(duration at_most, std::uint64_t facts_request = 0) const;

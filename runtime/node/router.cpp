@@ -45,6 +45,14 @@ bool router::fence(const error& why) {
 }
 
 void router::ask(command_request request, receipt_handler answer) {
+  send(std::move(request), std::move(answer), std::nullopt);
+}
+
+void router::ask_own_shard(command_request request, receipt_handler answer, std::uint64_t tenure) {
+  send(std::move(request), std::move(answer), tenure);
+}
+
+void router::send(command_request&& request, receipt_handler&& answer, std::optional<std::uint64_t> own_tenure) {
   if (fenced_) return answer(failure(fence_error_));
   if (request.from.principal.empty() && request.from.source < origin::saga)
     return answer(failure(error_kind::unauthenticated, "caller_unknown",
@@ -67,7 +75,11 @@ void router::ask(command_request request, receipt_handler answer) {
   auto came = stood_still_ && !mutated("standstill-forgotten") ? stood_still_->came(now) : now;
   if (request.taken_in != timestamp{}) came = std::min(came, request.taken_in);
   journal_.expect(+1);  // until its shard's actor has dealt with it
-  caf::anon_send(shards_[shard.value], admitted_command{std::move(request), std::move(answer), now, came});
+  caf::anon_send(shards_[shard.value], admitted_command{.request = std::move(request),
+                                                        .answer = std::move(answer),
+                                                        .admitted = now,
+                                                        .taken_in = came,
+                                                        .own_tenure = own_tenure});
 }
 
 /// Only the primary can wait for a version.

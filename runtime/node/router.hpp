@@ -19,7 +19,7 @@
 namespace bv::runtime {
 
 /// The gateway of a node: checks a request, admits it, and mails it to the shard's actor. Threads: any.
-class router final : public gateway {
+class router final : public gateway, public own_shard_gateway {
  public:
   router(const clock& time, const aggregate_types& types, const limits& bounds, storage::journal& log);
 
@@ -45,6 +45,7 @@ class router final : public gateway {
   void check_types_with(std::function<result<void>(std::string_view)> check) { check_type_ = std::move(check); }
 
   void ask(command_request request, receipt_handler answer) override;
+  void ask_own_shard(command_request request, receipt_handler answer, std::uint64_t tenure) override;
   void view(view_request request, view_handler answer) override;
   void when_current(timestamp deadline, std::function<void(result<void>)> done) override;
   /// Waits only for `models`; null stands for all.
@@ -54,6 +55,7 @@ class router final : public gateway {
   /// Long enough for an election.
   static constexpr duration current_within_max = std::chrono::seconds{5};
 
+  void send(command_request&& request, receipt_handler&& answer, std::optional<std::uint64_t> own_tenure);
   result<void> check(const entity_key& who) const;
   void make_stale(view_request& request, view_handler& answer) const;
   /// Takes a place among the requests in flight, or says why not.

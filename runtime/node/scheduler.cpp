@@ -6,6 +6,7 @@
 #include <thread>
 
 #include "runtime/node/node.hpp"
+#include "runtime/turns/executors.hpp"
 
 #if defined(__SANITIZE_THREAD__)
 extern "C" void __tsan_ignore_thread_begin();
@@ -17,9 +18,6 @@ namespace {
 
 /// Messages that an actor may take before another gets its turn; unlimited by default, which starves.
 constexpr std::size_t messages_per_turn = 256;
-/// One queue for all workers, which wait on a condition. CAF's default, work stealing, polls with sleeps of 50 us: that
-/// doubled the latency of a lone command and burnt a core doing so (ADR 0006).
-const auto scheduling_policy = caf::atom("sharing");
 
 thread_local bool runs_actors = false;
 
@@ -41,7 +39,7 @@ struct scheduler::parts {
   static caf::actor_system_config& configure(caf::actor_system_config& config, std::size_t threads,
                                              const configurer& more) {
     config.set("scheduler.max-throughput", messages_per_turn);
-    config.set("scheduler.policy", scheduling_policy);
+    executors::install(config);
     // CAF itself would take at least four, which on two cores only take turns.
     config.set("scheduler.max-threads", threads > 0 ? threads : std::max(2u, std::thread::hardware_concurrency()));
     config.add_thread_hook<thread_marker>();

@@ -30,6 +30,16 @@ void commit_order::append(entry sealed, const std::function<void()>& to_journal)
   events_.appended(shard, kinds);
 }
 
+bool commit_order::next_is_durable() const {
+  if (!events_.durable_through) return false;
+  std::unique_lock lock(mutex_);
+  if (entries_.empty()) return false;
+  const auto shard = entries_.front().shard;
+  const auto index = entries_.front().batch.index;
+  lock.unlock();
+  return index <= events_.durable_through(shard);
+}
+
 commit_order::entry commit_order::take_next(storage::shard_id committing) {
   const std::lock_guard lock(mutex_);
   const auto next =
@@ -53,7 +63,7 @@ void commit_order::commit_through(storage::shard_id shard, storage::log_index in
     const std::lock_guard publishing(publish_mutex_);
     if (published_through_[shard.value] >= index) return;
     const nonblocking_scope scope;  // I/O threads and the journal's writer may be waiting for the lock
-    while (published_through_[shard.value] < index) {
+    while (published_through_[shard.value] < index || next_is_durable()) {
       auto oldest = take_next(shard);
       published_through_[oldest.shard.value] = oldest.batch.index;
       events_.publish(std::move(oldest));

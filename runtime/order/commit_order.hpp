@@ -42,6 +42,8 @@ class commit_order {
     /// Makes a durable batch visible to readers. Called in the journal's order, for one batch at a time, in a
     /// nonblocking_scope.
     std::function<void(entry)> publish;
+    /// The index of the shard's last durable batch. Without it, batches are published only up to the one that is named.
+    std::function<storage::log_index(storage::shard_id)> durable_through = {};
   };
   using barrier_handler = std::function<void(const result<void>&)>;
 
@@ -49,7 +51,8 @@ class commit_order {
 
   /// `to_journal` must append the batch. It runs under a lock, so that the journal has the same order.
   void append(entry sealed, const std::function<void()>& to_journal);
-  /// The shard's batch `index` is durable. When this returns, it and all batches before it are published.
+  /// The shard's batch `index` is durable. When this returns, it and all batches before it are published. So are
+  /// the later ones of the same fsync, whose shards then find nothing left to publish.
   void commit_through(storage::shard_id shard, storage::log_index index);
   /// The journal has failed: every barrier fails from now on. Batches that were durable can still be committed.
   void fail(const error& why);
@@ -73,6 +76,7 @@ class commit_order {
     barrier_handler done;
   };
 
+  [[nodiscard]] bool next_is_durable() const;
   entry take_next(storage::shard_id committing);
   std::vector<barrier> take_passed();
 

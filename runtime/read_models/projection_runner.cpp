@@ -29,7 +29,7 @@ void flush_projections(const std::vector<caf::actor>& runners, std::function<voi
 
 projection_runner::projection_runner(caf::actor_config& config, std::shared_ptr<const projection> rules,
                                      std::shared_ptr<served_projection> served, environment around)
-    : yielding_actor(config),
+    : background_actor(config),
       rules_(std::move(rules)),
       bounds_(around.bounds),
       tables_(around.tables),

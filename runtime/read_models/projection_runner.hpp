@@ -11,12 +11,12 @@
 #include "runtime/limits.hpp"
 #include "runtime/log/log_waker.hpp"
 #include "runtime/log/served_projection.hpp"
-#include "runtime/log/yielding_actor.hpp"
 #include "runtime/note.hpp"
 #include "runtime/order/stamp_tracker.hpp"
 #include "runtime/read_models/projection_track.hpp"
 #include "runtime/read_models/resumptions.hpp"
 #include "runtime/shard_rows/served_shards.hpp"
+#include "runtime/turns/background_actor.hpp"
 
 namespace bv::runtime {
 
@@ -33,7 +33,7 @@ inline constexpr const char* misordered_note = " was not computed in causal orde
 /// forget_runs and tell_when_level.
 ///
 /// A remote read model takes no part in the node's rounds (facts_rounds.hpp). Its queries wait here instead.
-class projection_runner final : public yielding_actor {
+class projection_runner final : public background_actor {
  public:
   struct environment {
     const limits& bounds;

@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <optional>
 #include <vector>
 
@@ -14,9 +15,10 @@ namespace bv::runtime {
 /// a saga sets several timers that almost never ring.
 class delayed_actions {
  public:
-  void add(timestamp due, std::function<void()> action);
-  /// When the first is due; nothing if there is none.
-  [[nodiscard]] std::optional<timestamp> next() const;
+  /// If `wanted` is given, the action is dropped once that has expired.
+  void add(timestamp due, std::function<void()> action, std::optional<std::weak_ptr<const bool>> wanted = {});
+  /// When the first wanted action is due; nothing if there is none.
+  [[nodiscard]] std::optional<timestamp> next();
   /// Runs what is due, as it stood when it was called: what the actions add waits for the next time.
   void run(timestamp now);
 
@@ -25,6 +27,7 @@ class delayed_actions {
     timestamp due;
     std::uint64_t number;
     std::function<void()> action;
+    std::optional<std::weak_ptr<const bool>> wanted;
   };
   static bool later(const entry& a, const entry& b);
 

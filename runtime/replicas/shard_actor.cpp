@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/mutation.hpp"
+#include "base/threads/nonblocking.hpp"
 #include "runtime/replicas/facts_watch.hpp"
 
 namespace bv::runtime {
@@ -50,7 +51,8 @@ shard_actor::shard_actor(caf::actor_config& config, storage::shard_id id, std::u
                                     .flight = around.flight,
                                     .tracing = around.tracing,
                                     .shards = around.shards,
-                                    .order = around.order});
+                                    .order = around.order,
+                                    .own = around.own});
   if (member_) member_->attach(*shard_);
 }
 
@@ -134,8 +136,13 @@ void shard_actor::post(std::function<void()> action) {
   caf::anon_send(caf::actor_cast<caf::actor>(this), run_action{std::move(action)});
 }
 
-void shard_actor::post_seal(std::function<void()> action) {
-  caf::anon_send(caf::actor_cast<caf::actor>(this), seal_batch{std::move(action)});
+/// An I/O thread seals the batch itself, unless executors are at work and may add to it.
+void shard_actor::post_seal(std::function<void()> action, bool is_awaited) {
+  auto self = caf::actor_cast<caf::actor>(this);
+  if (executors_ == nullptr || (!may_block() && !executors_->are_busy()))
+    return caf::anon_send(self, seal_batch{std::move(action)});
+  executors_->send(std::move(self), caf::make_message(seal_batch{std::move(action)}),
+                   is_awaited ? job_class::awaited_seal : job_class::seal);
 }
 
 /// The node's clock without its backward steps, which would lengthen every pending delay. Forward steps count, so that
@@ -152,6 +159,12 @@ timestamp shard_actor::delay_time() {
 void shard_actor::post_after(duration delay, std::function<void()> action) {
   const auto due = delay_time() + delay;
   later_.add(due, std::move(action));
+  if (!armed_ || due < *armed_) arm(due);
+}
+
+void shard_actor::post_alarm(duration delay, std::function<void()> action, std::weak_ptr<const bool> wanted) {
+  const auto due = delay_time() + delay;
+  later_.add(due, std::move(action), std::move(wanted));
   if (!armed_ || due < *armed_) arm(due);
 }
 

@@ -10,6 +10,7 @@
 #include "runtime/replicas/shard_member.hpp"
 #include "runtime/run_action.hpp"
 #include "runtime/shards/shard.hpp"
+#include "runtime/turns/executors.hpp"
 #include "runtime/turns/inline_actor.hpp"
 
 namespace bv::runtime {
@@ -98,7 +99,8 @@ class shard_actor final : public inline_actor, private shard_host, private repli
     shard_standing* standing = nullptr;             ///< in a cluster
     std::optional<group_beginning> beginning = {};  ///< if this node is one of its founders
     commit_order* order = nullptr;                  ///< if the node is alone
-    shard_log* mirrored = nullptr;                  ///< on a mirror, whose shards are never started
+    own_shard_gateway* own = nullptr;
+    shard_log* mirrored = nullptr;  ///< on a mirror, whose shards are never started
   };
 
   shard_actor(caf::actor_config& config, storage::shard_id id, std::uint64_t seed, environment around);
@@ -120,9 +122,10 @@ class shard_actor final : public inline_actor, private shard_host, private repli
     if (shard_) shard_->decide_postponed();
   }
   void post(std::function<void()> action) override;
-  void post_seal(std::function<void()> action) override;
+  void post_seal(std::function<void()> action, bool is_awaited) override;
   std::shared_ptr<const shard_door> door() override;
   void post_after(duration delay, std::function<void()> action) override;
+  void post_alarm(duration delay, std::function<void()> action, std::weak_ptr<const bool> wanted) override;
   void recover(const entity_key& who, std::uint64_t tenure) override;
   void in_background(std::function<void()> work) override;
   // group_host; post() and in_background() are those of both hosts
@@ -135,6 +138,7 @@ class shard_actor final : public inline_actor, private shard_host, private repli
   void ring();
 
   const storage::shard_id id_;
+  executors* const executors_ = executors::of(home_system());
   const runtime::clock& time_;
   const aggregate_types& types_;
   storage::journal& journal_;

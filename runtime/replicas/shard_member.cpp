@@ -23,17 +23,6 @@ error stopping() {
   return {error_kind::unavailable, "stopping", "the node is stopping; retry with the same command id", {}, 1000};
 }
 
-error not_for_all_yet() {
-  return {error_kind::unavailable,
-          "cluster_upgrading",
-          "ids with @ + | ' & = # are accepted only after every node is upgraded; nothing was done",
-          {},
-          1000};
-}
-
-/// As all ids were in the first release.
-bool is_plain(const entity_key& who) { return who.id().find_first_of("@+|'&=#") == std::string_view::npos; }
-
 error busy(int retry_after_ms) {
   return {
       error_kind::overloaded, "overloaded", "too many requests are in flight; nothing was done", {}, retry_after_ms};
@@ -162,9 +151,14 @@ void shard_member::deliver(request_forwarder::request what) {
     return serve(std::move(what));
   }
   const auto* const command = std::get_if<admitted_command>(&what);
-  if (command && !place_.links.features().speaks(feature::ids_of_people) && !is_plain(command->request.entity))
-    return elsewhere_.refuse(std::move(what), not_for_all_yet());
+  if (command)
+    if (const auto known = place_.links.features().check_id(command->request.entity.id()); !known)
+      return elsewhere_.refuse(std::move(what), known.error());
   if (replica_.serving()) return serve(std::move(what));
+  if (command && command->own_tenure && !mutated("own-call-outlives-tenure")) {
+    around_.measured.in_flight.add(-1);  // its sender ends with the tenure, and the next leader repeats the call
+    return;
+  }
   expect_ticks();
   elsewhere_.deliver(std::move(what));
 }

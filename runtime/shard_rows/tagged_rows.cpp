@@ -3,8 +3,8 @@
 #include <utility>
 
 #include "base/assert.hpp"
-#include "base/hash.hpp"
 #include "base/hex.hpp"
+#include "runtime/shard_of.hpp"
 #include "storage/coding.hpp"
 
 namespace bv::runtime {
@@ -40,7 +40,7 @@ std::string printable_row_key(bytes_view key) {
 }
 
 std::uint16_t shard_of_owner(const row_owner& owner, std::size_t shard_count) {
-  return static_cast<std::uint16_t>(hash64(owner.entity) % shard_count);
+  return shard_of_address(owner.entity, shard_count).value;
 }
 
 }  // namespace

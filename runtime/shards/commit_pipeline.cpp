@@ -64,6 +64,7 @@ storage::log_index commit_pipeline::add(entity& who, storage::record_view record
   touched.wake_after = record.wake_after;
   touched.states = touched.states || !record.state.empty();
   ++touched.records;
+  touched.companion_told = false;
   if (mutated("event-and-timer-not-atomic")) record.wake_after = {};
   builder.add(record, events);
   who.last = index;

@@ -37,9 +37,12 @@ struct touched_entity {
   std::uint32_t records = 0;
   std::optional<storage::snapshot> taken;
   bool states = false;          ///< one of the records holds its whole state
-  bool companion_told = false;  ///< when the batch was appended
+  bool companion_told = false;  ///< of all these records, before the commit
   bool is_first = false;        ///< the entity has no record in an earlier batch
 };
+
+/// Gets an error if the batch that it has waited for is dropped.
+using release_handler = std::function<void(const result<void>&)>;
 
 /// A batch on its way to the disk, with all that waits for it.
 struct pipelined_batch {
@@ -47,6 +50,7 @@ struct pipelined_batch {
   std::vector<touched_entity> touched;
   std::vector<withheld_receipt> receipts;
   std::vector<withheld_view> views;
+  std::vector<release_handler> on_release;  ///< see companion_host.cpp; bounded by the calls that sagas have open
   timestamp sealed_at;
   std::int64_t record_count = 0;
   std::size_t views_size_bytes = 0;  ///< of the states in `views`
@@ -78,15 +82,25 @@ class commit_pipeline {
   [[nodiscard]] bool appended(storage::log_index index) const { return !open_ || index < open_->waiting.written.index; }
   [[nodiscard]] storage::log_index committed_index() const { return committed_; }
 
+  /// Of the newest batch with a record, which may be open. If all are committed, committed_index().
+  [[nodiscard]] storage::log_index last_index() const {
+    return open_ ? open_->waiting.written.index : in_flight_.empty() ? committed_ : in_flight_.back().written.index;
+  }
+
   /// Holds an answer back until `index`, which must not be committed.
   void withhold(storage::log_index index, withheld_receipt answer);
   void withhold(storage::log_index index, withheld_view answer);
+  void withhold(storage::log_index index, release_handler action) {
+    batch_at(index).on_release.push_back(std::move(action));
+  }
 
   /// False once the withheld views hold `withheld_states_bytes_max`. Each has its own copy of a state.
   [[nodiscard]] bool has_room_for_view() const;
   static constexpr std::size_t withheld_states_bytes_max = std::size_t{16} << 20;
 
   [[nodiscard]] bool open_is_empty() const { return !open_; }
+  /// Null if no batch is open.
+  [[nodiscard]] pipelined_batch* open() { return open_ ? &open_->waiting : nullptr; }
   /// The open batch has a record of the entity.
   [[nodiscard]] bool holds(const entity& who) const { return open_ && who.touched_in == open_->waiting.written.index; }
   [[nodiscard]] bool open_is_full() const;

@@ -1,14 +1,23 @@
+// A saga learns its own state and the responses of its own shard at the decision. Its consecutive calls to that shard
+// then share a batch. That is safe, because a shard's log keeps a prefix of the records of one tenure (ADR 0070):
+//
+// 1. Whatever such a saga sends elsewhere waits until those records are released. A single node releases a batch at
+//    its append (order/commit_order.hpp), and a cluster member at its commit.
+// 2. Its commands to the own shard are executed in the same tenure or not at all, and never by another node.
 #include "runtime/shards/companion_host.hpp"
 
 #include <utility>
 
+#include "base/mutation.hpp"
+#include "runtime/shard_of.hpp"
+
 namespace bv::runtime {
 
-companion_host::companion_host(const shard::environment& around, random_source& random)
-    : around_(around), random_(random), door_(around.host.door()) {}
-
 void companion_response::deliver() {
-  if (!alive.expired()) handler(std::move(outcome));
+  if (!alive.expired()) {
+    if (early_for != nullptr) early_for->depend_on_decisions();
+    handler(std::move(outcome));
+  }
   if (expecting) expecting->expect(-1);
 }
 
@@ -18,10 +27,19 @@ void companion_response::deliver() {
 /// that they can share the next fsync.
 void companion_host::ask(command_request request, receipt_handler answer) {
   auto* const journal = request.responds_at_append && around_.order ? around_.store.log.get() : nullptr;
-  around_.entities.ask(std::move(request), [door = door_, alive = std::weak_ptr(alive_), journal,
-                                            answer = std::move(answer)](result<receipt>&& outcome) mutable {
+  const bool is_own =
+      request.responds_at_append && around_.own != nullptr && shard_of(request.entity, around_.shards) == shard_.id_;
+  receipt_handler respond = [door = door_, alive = std::weak_ptr(alive_), journal, early_for = is_own ? this : nullptr,
+                             answer = std::move(answer)](result<receipt>&& outcome) mutable {
     if (journal) journal->expect(+1);
-    door->post_response({std::move(alive), std::move(answer), std::move(outcome), journal});
+    door->post_response({std::move(alive), std::move(answer), std::move(outcome), journal, early_for});
+  };
+  if (is_own) return around_.own->ask_own_shard(std::move(request), std::move(respond), shard_.tenure_);
+  if (!awaits_release() || mutated("call-precedes-own-batch"))
+    return around_.entities.ask(std::move(request), std::move(respond));
+  shard_.after_release(depends_on_, [this, alive = std::weak_ptr(alive_), request = std::move(request),
+                                     respond = std::move(respond)](const result<void>& released) mutable {
+    if (released && !alive.expired()) around_.entities.ask(std::move(request), std::move(respond));
   });
 }
 
@@ -36,9 +54,13 @@ void companion_host::view(view_request request, view_handler answer) {
 
 void companion_host::after(duration delay, std::function<void()> action) {
   around_.time.on_timer_set(delay);
-  around_.host.post_after(delay, [alive = std::weak_ptr<const bool>(alive_), action = std::move(action)] {
-    if (!alive.expired()) action();
-  });
+  around_.host.post_alarm(delay, std::move(action), alive_);
+}
+
+void companion_host::set_alarm(duration delay, std::function<void()> action) {
+  around_.time.on_timer_set(delay);
+  alarm_ = std::make_shared<const bool>(true);
+  around_.host.post_alarm(delay, std::move(action), alarm_);
 }
 
 std::function<void(result<bytes>)> companion_host::on_shard(std::function<void(result<bytes>)> handler) {
@@ -54,7 +76,10 @@ std::function<void(result<bytes>)> companion_host::on_shard(std::function<void(r
   };
 }
 
-bool companion_host::all_committed() const { return !around_.order || around_.order->uncommitted() == 0; }
+bool companion_host::all_committed() const {
+  if (awaits_release() && !mutated("barrier-omits-own-batch")) return false;
+  return !around_.order || around_.order->uncommitted() == 0;
+}
 
 void companion_host::when_committed(std::function<void()> action) {
   auto resume = [door = door_, alive = std::weak_ptr(alive_),
@@ -64,12 +89,52 @@ void companion_host::when_committed(std::function<void()> action) {
       if (!alive.expired()) action();
     });
   };
+  if (awaits_release()) return shard_.when_all_committed(std::move(resume));
   if (around_.order) return around_.order->when_committed(std::move(resume));
   resume({});
 }
 
-std::unique_ptr<companion_services> shard::make_services() {
-  return std::make_unique<companion_host>(around_, random_);
+/// Only between two commands, when the states in memory are those of the batch.
+void shard::tell_sagas(pipelined_batch& batch) {
+  for (auto& touched : batch.touched) {
+    auto& who = *touched.who;
+    if (touched.companion_told || who.type == nullptr || !who.type->continues_at_append()) continue;
+    touched.companion_told = true;
+    tell_companion(who);
+  }
 }
+
+/// After the mail that has arrived, so that a saga with many signals is told once.
+void shard::tell_sagas_soon() {
+  if (std::exchange(sagas_untold_, true)) return;
+  around_.store.log->expect(+1);
+  around_.host.post([this] {
+    sagas_untold_ = false;
+    if (auto* const batch = pipeline_.open()) tell_sagas(*batch);
+    around_.store.log->expect(-1);
+  });
+}
+
+bool shard::is_released(storage::log_index index) const {
+  return around_.order != nullptr ? pipeline_.appended(index) : pipeline_.committed(index);
+}
+
+/// `index` is not released. `action` must not change the shard.
+void shard::after_release(storage::log_index index, release_handler action) {
+  pipeline_.withhold(index, std::move(action));
+  if (!pipeline_.appended(index)) post_seal(true);
+}
+
+/// Calls `done`, on any thread, when all that the shard has decided is committed, and on a single node all its causes.
+void shard::when_all_committed(release_handler done) {
+  release_handler pass_barrier = [order = around_.order, done = std::move(done)](const result<void>& released) mutable {
+    released&& order != nullptr ? order->when_committed(std::move(done)) : done(released);
+  };
+  const auto last = pipeline_.last_index();
+  if (is_released(last)) return pass_barrier({});
+  after_release(last, std::move(pass_barrier));
+}
+
+std::unique_ptr<companion_services> shard::make_services() { return std::make_unique<companion_host>(*this); }
 
 }  // namespace bv::runtime

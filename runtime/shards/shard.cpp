@@ -66,6 +66,10 @@ const aggregate_type* shard::type_of(const entity_key& who) const {
 }
 
 void shard::deliver(admitted_command&& command) {
+  if (command.own_tenure && command.own_tenure != tenure_) {
+    around_.measured.in_flight.add(-1);  // its sender is gone, and its cause may be lost
+    return;
+  }
   if (may_have_uncommitted_cause(command) && serving() && remote_.of(command.request.entity))
     return deliver_after_barrier(std::move(command));
   const auto& request = command.request;

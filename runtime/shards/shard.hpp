@@ -12,7 +12,6 @@
 #include <variant>
 #include <vector>
 
-#include "base/threads/remote_rows.hpp"
 #include "runtime/clock.hpp"
 #include "runtime/entities/aggregate.hpp"
 #include "runtime/entities/companion.hpp"
@@ -29,6 +28,7 @@
 #include "runtime/random.hpp"
 #include "runtime/shards/commit_pipeline.hpp"
 #include "runtime/shards/committed_reads.hpp"
+#include "runtime/shards/host/shard_host.hpp"
 #include "runtime/shards/remote_handlers.hpp"
 #include "runtime/shards/rule_revisions.hpp"
 #include "runtime/shards/shard_log.hpp"
@@ -39,65 +39,6 @@ namespace bv::runtime {
 
 /// The aggregate types of a node by name.
 using aggregate_types = std::map<std::string, std::shared_ptr<const aggregate_type>, std::less<>>;
-
-/// The response to a companion's command, on its way to the companion's shard.
-struct companion_response {
-  std::weak_ptr<const bool> alive;  ///< expires with the companion
-  receipt_handler handler;
-  result<receipt> outcome;
-  storage::journal* expecting = nullptr;  ///< if set, it expects more commands until the handler has run
-
-  /// On the shard's actor.
-  void deliver();
-};
-
-/// The way back to a shard for whoever outside was asked something: it may be kept for as long as one likes, also when
-/// the shard and its node are gone. Threads: any.
-class shard_door {
- public:
-  virtual ~shard_door() = default;
-  /// Runs `action` on the shard's actor, or drops it if the actor has ended.
-  virtual void post(std::function<void()> action) const = 0;
-  /// As post(), for the most frequent action, which then needs no std::function.
-  virtual void post_response(companion_response&& response) const {
-    post([response = std::move(response)]() mutable { response.deliver(); });
-  }
-};
-
-/// What a shard needs of the actor that runs it.
-class shard_host {
- public:
-  virtual ~shard_host() = default;
-  /// Runs `action` on the shard's actor after all that is in its mailbox now.
-  virtual void post(std::function<void()> action) = 0;
-  /// As post(), for an action that only seals the open batch.
-  virtual void post_seal(std::function<void()> action) { post(std::move(action)); }
-  virtual std::shared_ptr<const shard_door> door() = 0;
-  virtual void post_after(duration delay, std::function<void()> action) = 0;
-  /// Recovers an entity on another thread and reports through shard::on_recovered, with the same tenure.
-  virtual void recover(const entity_key& who, std::uint64_t tenure) = 0;
-  /// Runs `work`, which may wait for the disk, on another thread.
-  virtual void in_background(std::function<void()> work) = 0;
-};
-
-struct admitted_command {
-  command_request request;
-  receipt_handler answer;
-  timestamp admitted;
-  /// When the first node had it, or before, if that was another one. By this node's clock.
-  timestamp taken_in = admitted;
-  /// Read models have had all that was committed when it came: what they don't show isn't there.
-  bool facts_current = false;
-  bool forwarded = false;                     ///< it has passed a request_forwarder
-  bool passed_barrier = false;                ///< its causes are known to be committed
-  std::shared_ptr<remote_rows> fetched = {};  ///< the rows that its decision has read from other nodes
-};
-
-struct admitted_view {
-  view_request request;
-  view_handler answer;
-  timestamp admitted;
-};
 
 /// One shard: hosts its entities, decides their commands one after the other, writes what was decided, and lets answers
 /// go once they are committed. All members run on the shard's actor; nothing here blocks, waits or knows CAF.
@@ -123,9 +64,10 @@ class shard {
     const limits& bounds;
     const note_handler& notes;
     flight_recorder& flight;
-    tracer* tracing = nullptr;      ///< null: nothing is traced
-    std::uint16_t shards = 1;       ///< of the node; they share its memory budget
-    commit_order* order = nullptr;  ///< publishes the commits of a single node; null: the shard does
+    tracer* tracing = nullptr;         ///< null: nothing is traced
+    std::uint16_t shards = 1;          ///< of the node; they share its memory budget
+    commit_order* order = nullptr;     ///< publishes the commits of a single node; null: the shard does
+    own_shard_gateway* own = nullptr;  ///< null: a saga treats its own shard like any other
   };
 
   shard(storage::shard_id id, std::uint64_t seed, environment around);
@@ -320,8 +262,17 @@ class shard {
   void note_decision(const entity& who, const result<std::vector<encoded_event>>& events, timestamp began) const;
   void note_commit(const pipelined_batch& batch) const;
 
+  // Sagas that continue at the decision (companion_host.cpp).
+  friend class companion_host;
+  void tell_sagas(pipelined_batch& batch);
+  void tell_sagas_soon();
+  [[nodiscard]] bool is_released(storage::log_index index) const;
+  void after_release(storage::log_index index, release_handler action);
+  void when_all_committed(release_handler done);
+
   // Commits.
   void seal_when_idle();
+  void post_seal(bool is_awaited);
   [[nodiscard]] bool may_seal() const;
   [[nodiscard]] bool sagas_continue_at_append() const;
   void seal_and_continue();
@@ -381,8 +332,8 @@ class shard {
   std::vector<storage::event_view> event_views_;        ///< reused by record(); not valid outside of it
   std::vector<encoded_event> spare_events_;             ///< empty; its memory is for the next decision
   std::unique_ptr<companion_services> spare_services_;  ///< for the next entity that turns out to have a companion
-  bool seal_posted_ = false;
-  bool saga_awaits_seal_ = false;  ///< the open batch has a command of a saga or reaction
+  bool seal_posted_ = false, awaited_seal_posted_ = false, sagas_untold_ = false;
+  bool saga_awaits_seal_ = false;  ///< a saga or reaction waits for the append of the open batch
   bool freeing_posted_ = false;
   bool ticking_ = false;
   bool stopping_ = false;

@@ -5,6 +5,7 @@
 
 #include "base/assert.hpp"
 #include "base/mutation.hpp"
+#include "runtime/shards/companion_host.hpp"
 #include "runtime/shards/shard.hpp"
 #include "runtime/tracing/command_spans.hpp"
 
@@ -16,12 +17,13 @@ void shard::answer_when_committed(const entity& who, admitted_command& command, 
   const auto& request = command.request;
   const bool at_append = request.responds_at_append && sagas_continue_at_append();
   const bool appended = pipeline_.appended(who.last);
-  const bool due = at_append ? appended || mutated("saga-answered-at-decision") : pipeline_.committed(who.last);
+  const bool at_decision = command.own_tenure || (at_append && mutated("saga-answered-at-decision"));
+  const bool due = at_decision || (at_append ? appended : pipeline_.committed(who.last));
   if (due || mutated("acknowledge-before-fsync")) return reply(command.answer, std::move(answer), command.admitted);
-  if (!appended && request.from.source == origin::saga) saga_awaits_seal_ = true;
   if (is_traced(around_.tracing, request)) trace_commit(*around_.tracing, request, command.answer);
   pipeline_.withhold(who.last, withheld_receipt{std::move(command.answer), std::move(answer), command.admitted,
                                                 request.deadline, at_append});
+  if (!appended) post_seal(request.from.source == origin::saga);
 }
 
 bool shard::may_seal() const {
@@ -31,15 +33,22 @@ bool shard::may_seal() const {
 
 void shard::seal_when_idle() {
   if (pipeline_.open_is_full() && pipeline_.may_seal()) return seal();
-  if (seal_posted_) return;
-  seal_posted_ = true;
+  post_seal(false);
+}
+
+/// The seal comes after everything that is in the mailbox now, so the batch includes all of it.
+void shard::post_seal(bool is_awaited) {
+  saga_awaits_seal_ = saga_awaits_seal_ || is_awaited;
+  if (awaited_seal_posted_ || (seal_posted_ && !saga_awaits_seal_)) return;
+  auto& posted = saga_awaits_seal_ ? awaited_seal_posted_ : seal_posted_;
+  posted = true;
   around_.store.log->expect(+1);
-  // Comes after everything that is in the mailbox now: the batch takes all of it along.
-  around_.host.post_seal([this] {
-    seal_posted_ = false;
+  const auto seal_if_allowed = [this, &posted] {
+    posted = false;
     if (!failed_ && may_seal()) seal_and_continue();
     around_.store.log->expect(-1);
-  });
+  };
+  around_.host.post_seal(seal_if_allowed, saga_awaits_seal_);
 }
 
 pipelined_batch* shard::append_open_batch() {
@@ -47,10 +56,12 @@ pipelined_batch* shard::append_open_batch() {
   if (!batch) return nullptr;
   saga_awaits_seal_ = false;
   const auto to_log = [this, batch] { around_.log.append(batch->written.data, batch->written.last_offset.next()); };
-  if (around_.order)
-    around_.order->append({id_, batch->written, take_updates(*batch)}, to_log);
-  else
+  if (!around_.order) {
     to_log();
+    return batch;
+  }
+  around_.order->append({id_, batch->written, take_updates(*batch)}, to_log);
+  for (const auto& action : std::exchange(batch->on_release, {})) action({});
   return batch;
 }
 
@@ -63,10 +74,7 @@ void shard::seal_and_continue() {
     for (auto& waiting : batch->receipts)
       if (waiting.leaves_at_append && waiting.handler)
         reply(std::exchange(waiting.handler, nullptr), std::move(waiting.answer), waiting.admitted);
-    for (auto& touched : batch->touched) {
-      touched.companion_told = touched.who->type != nullptr && touched.who->type->continues_at_append();
-      if (touched.companion_told) tell_companion(*touched.who);
-    }
+    tell_sagas(*batch);
   }
   around_.store.log->expect(-1);
 }
@@ -75,7 +83,7 @@ void shard::on_durable(storage::log_index index) {
   if (failed_ || not_serving_) return;
   for (auto& batch : pipeline_.take_committed(index)) commit(batch);
   reload_discarded();
-  if (!pipeline_.open_is_empty()) seal_and_continue();
+  if (!pipeline_.open_is_empty()) seal_when_idle();
   if (live_.exceeds_share() || !loads_.waiting.empty()) free_memory_soon();
   stop_if_idle();
 }
@@ -114,6 +122,7 @@ void shard::commit(pipelined_batch& batch) {
     if (waiting.handler) reply(waiting.handler, std::move(waiting.answer), waiting.admitted);
   for (auto& waiting : batch.views)
     if (waiting.handler) reply(waiting.handler, std::move(waiting.answer), waiting.admitted);
+  for (const auto& action : batch.on_release) action({});
 
   for (const auto& touched : batch.touched) {
     touched.who->uncommitted -= touched.records;
@@ -134,6 +143,7 @@ void shard::tell_companion(entity& who) {
     if (who.acting) who.services = std::move(spare_services_);
   }
   if (!who.acting) return;
+  if (pipeline_.holds(who)) static_cast<companion_host&>(*who.services).depend_on_decisions();
   who.acting->committed(*who.state, who.version);
   update_size(who);
 }
@@ -233,6 +243,7 @@ void shard::fail(pipelined_batch& batch, const error& why) {
   }
   for (auto& waiting : batch.views)
     if (waiting.handler) reply(waiting.handler, failure(why), waiting.admitted);
+  for (const auto& action : batch.on_release) action(failure(why));
 }
 
 void shard::time_out_withheld(timestamp now) {

@@ -74,6 +74,8 @@ void shard::record(entity& who, const admitted_command& command, hash128_value i
 
   if (snapshot_is_due(who, around_.bounds) || who.snapshot_missed || who.deleted) take_snapshot(who, now);
   update_size(who);
+  if (request.from.source == origin::saga && !command.own_tenure) saga_awaits_seal_ = true;
+  if (around_.own != nullptr && who.type->continues_at_append()) tell_sagas_soon();
   seal_when_idle();
 }
 

@@ -14,16 +14,19 @@
 namespace bv::runtime {
 
 bool shard::may_have_uncommitted_cause(const admitted_command& command) const {
-  return around_.order && command.request.from.source == origin::saga && !command.passed_barrier;
+  return (around_.order || command.own_tenure) && command.request.from.source == origin::saga &&
+         !command.passed_barrier;
 }
 
 /// It keeps its place among the requests in flight: their limit bounds how many there are.
 void shard::deliver_after_barrier(admitted_command command) {
   command.passed_barrier = true;
-  if (behind_barrier_.empty() && around_.order->uncommitted() == 0) return deliver(std::move(command));
+  const bool is_committed =
+      (!around_.order || around_.order->uncommitted() == 0) && (!command.own_tenure || pipeline_.idle());
+  if (behind_barrier_.empty() && is_committed) return deliver(std::move(command));
   const auto number = next_undecided_++;
   behind_barrier_.emplace(number, std::move(command));
-  around_.order->when_committed([this, door = around_.host.door(), number](const result<void>& committed) {
+  when_all_committed([this, door = around_.host.door(), number](const result<void>& committed) {
     door->post([this, number, committed] { on_barrier(number, committed); });
   });
 }
@@ -52,7 +55,7 @@ void shard::decide_when_current(admitted_command command) {
   };
   if (!needs_barrier) return around_.entities.when_current(deadline, resume);
   // The missing row may come from an earlier step that is only appended.
-  around_.order->when_committed([&entities = around_.entities, deadline, resume](const result<void>& committed) {
+  when_all_committed([&entities = around_.entities, deadline, resume](const result<void>& committed) {
     committed ? entities.when_current(deadline, resume) : resume(committed);
   });
 }

@@ -39,6 +39,15 @@ class cluster_test(ClusterCase):
         self.assertEqual(again.json["version"], 1)
         eventually("each node leads some shards", lambda: set(self.cluster.leaders("b")) == set(NAMES))
 
+    def test_responses_name_the_leader_of_the_entity(self):
+        users = [f"user-{number}" for number in range(40)]
+
+        def hints_agree():
+            hints = [{response.headers.get("bv-leader") for node in self.nodes.values()
+                      for response in (add_item(node, user, "k"), get_cart(node, user))} for user in users]
+            return all(len(names) == 1 for names in hints) and set().union(*hints) == set(NAMES)
+        eventually("all nodes name the same leader for each entity, and each node leads some", hints_agree)
+
     def test_nodes_that_are_killed_lose_nothing(self):
         chance = random.Random(5)
         shoppers = Shoppers(self.cluster).start()

@@ -22,7 +22,7 @@ unit_tests += {'runtime': {'program': 'runtime', 'suite': 'runtime', 'timeout': 
     'replicas/shard_role_test.cpp', 'node/cluster_sight_test.cpp', 'node/copied_node_test.cpp', 'node/facts_rounds_test.cpp',
     'node/node_end_test.cpp', 'node/node_test.cpp', 'node/committed_log_test.cpp', 'node/kinds_index_test.cpp',
     'node/membership_keeper_test.cpp', 'node/scheduler_test.cpp', 'tracing/command_spans_test.cpp', 'tracing/tracer_test.cpp',
-    'turns/inline_actor_test.cpp')}}
+    'shard_of_test.cpp', 'turns/executors_test.cpp', 'turns/run_queue_test.cpp', 'turns/inline_actor_test.cpp')}}
 
 unit_tests += {'read models': {'program': 'runtime', 'suite': 'runtime', 'timeout': 120,
   'sources': files('order/causal_order_test.cpp', 'order/commit_order_test.cpp', 'order/stamp_tracker_test.cpp',

@@ -1,5 +1,6 @@
 test('e2e crash_rounds', python, args: files('e2e/crash_rounds.py'), suite: ['e2e', 'rounds', 'app/shop'], timeout: 600, kwargs: e2e_test)
 test('e2e day_end_test', python, args: files('e2e/day_end_test.py'), suite: ['e2e', 'app/shop'], timeout: 180, kwargs: e2e_test)
+test('e2e placement_keys_test', python, args: files('e2e/placement_keys_test.py'), suite: ['e2e', 'app/shop'], timeout: 180, kwargs: e2e_test)
 test('e2e documents_test', python, args: files('e2e/documents_test.py'), suite: ['e2e', 'app/shop'], timeout: 180, kwargs: e2e_test)
 test('e2e first_order_test', python, args: files('e2e/first_order_test.py'), suite: ['e2e', 'answers', 'app/shop'], timeout: 120,
   kwargs: e2e_test + {'depends': [bv, first_order]})

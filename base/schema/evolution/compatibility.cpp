@@ -5,6 +5,8 @@
 #include <tuple>
 #include <utility>
 
+#include "base/entity_key.hpp"
+
 namespace bv::schema {
 namespace {
 
@@ -144,7 +146,11 @@ class comparison {
     if (fresh.max_length && (!old.max_length || *fresh.max_length < *old.max_length))
       report(where, "its maximum length is stricter: " + std::to_string(*fresh.max_length));
     // Whether one expression allows all that another does can't be told in general.
-    if (fresh.matches && (!old.matches || old.matches->expression() != fresh.matches->expression()))
+    const auto includes_old = [&](const std::string& expression) {
+      return old.matches && (expression == old.matches->expression() ||
+                             expression == pattern_with_placement_keys(old.matches->expression()));
+    };
+    if (fresh.matches && !includes_old(fresh.matches->expression()))
       report(where, "its pattern has changed: " + fresh.matches->expression());
   }
 

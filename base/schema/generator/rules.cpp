@@ -10,6 +10,7 @@
 #include <string_view>
 #include <utility>
 
+#include "base/entity_key.hpp"
 #include "base/schema/bv.capnp.h"
 #include "base/schema/generator/refuse.hpp"
 #include "base/schema/generator/route_rules.hpp"
@@ -86,6 +87,17 @@ class rules {
     }
   }
 
+  void check_placed(const cs::Node::Reader& node, const cs::Field::Reader& member) const {
+    const auto notes = member.getAnnotations();
+    const std::string_view name = member.getName().cStr();
+    if (!has(notes, words::generated)) refuse(node, name, "$placed requires $generated");
+    const auto pattern = annotation(notes, words::pattern);
+    const auto size_max = annotation(notes, words::max_length);
+    if ((pattern && std::string_view(pattern->getText().cStr()).find(placement_marker) == std::string_view::npos) ||
+        (size_max && size_max->getUint32() < 40))
+      refuse(node, name, "$placed requires a field that accepts 40 characters of the form NAME!at=KEY");
+  }
+
   void check_field(const cs::Node::Reader& node, const cs::Field::Reader& member) const {
     const auto notes = member.getAnnotations();
     const auto type = member.getSlot().getType();
@@ -98,6 +110,7 @@ class rules {
     if (has(notes, words::pattern) && !type.isText()) refuse(node, name, "$pattern applies only to a Text");
     if (has(notes, words::generated) && !type.isText()) refuse(node, name, "$generated applies only to a Text");
     if (has(notes, words::drawn) && !has(notes, words::generated)) refuse(node, name, "$drawn requires $generated");
+    if (has(notes, words::placed)) check_placed(node, member);
     if (has(notes, words::entity_id) && (!type.isText() || has(notes, words::pattern)))
       refuse(node, name, "$entityId applies only to a Text without a $pattern");
     if (has(notes, words::if_absent) && !has(notes, words::optional))

@@ -292,7 +292,7 @@ class document {
           json::object{{"required", required},
                        {"content", json_content(schemas_.body_schema(*command.parameters, given, is_patch(command)))}};
     }
-    auto told = headers({"ETag", "Idempotent-Replayed"});
+    auto told = headers({"ETag", "Idempotent-Replayed", "Bv-Leader"});
     if (!on.location.empty()) told["Location"] = reference_to("headers", "Location");
     const auto answered = [&](const char* description, json::array shapes) {
       return json::object{{"description", description},

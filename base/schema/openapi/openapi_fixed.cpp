@@ -52,6 +52,7 @@ std::string_view fixed_components() {
     "ETag": {"description": "The entity's version, or a tag that identifies a query result.", "schema": {"type": "string"}, "example": "\"3\""},
     "Bv-Consistency": {"description": "For stale reads only. `leader`: whether the node knows the shard's leader (if not, it receives no updates). `behind`: the number of known log batches that it has not applied.",
       "schema": {"type": "string"}, "example": "stale;leader=?1;behind=0"},
+    "Bv-Leader": {"description": "In a cluster: the name of the node that leads the entity's shard.", "schema": {"type": "string"}},
     "Idempotent-Replayed": {"description": "`true`: this repeats the first response for the Idempotency-Key; the request had no further effect.", "schema": {"type": "string", "enum": ["true"]}},
     "WWW-Authenticate": {"description": "The authentication scheme to use.", "schema": {"type": "string"}},
     "Location": {"description": "The URL of the created resource.", "schema": {"type": "string", "format": "uri-reference"}},

@@ -19,7 +19,7 @@ namespace {
 namespace json = boost::json;
 
 /// As edge::guard takes it.
-constexpr std::string_view own_id_pattern = "^[A-Za-z0-9._:@+|'&=#-]+$";
+constexpr std::string_view own_id_pattern = "^[A-Za-z0-9._:@+|'&=#-]+(!at=[A-Za-z0-9._:@+|'&=#-]+)*$";
 
 struct integer_range {
   const char* format;

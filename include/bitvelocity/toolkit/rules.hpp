@@ -8,8 +8,10 @@
 // - `require_feature_level`, `require_no_nodes_of_0_2`
 // - `find_forced_promotion`: whether a change of region may have lost events
 // - `command_request`: a command to an entity
+// - `with_placement_key`, `placement_key_of`: IDs that share a shard
 #pragma once
 
+#include "base/entity_key.hpp"
 #include "runtime/common/rejection.hpp"
 #include "runtime/common/rolling_upgrade.hpp"
 #include "runtime/common/with_lookup.hpp"

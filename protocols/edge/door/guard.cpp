@@ -40,7 +40,8 @@ explanation explained(const ruling& made) {
 }  // namespace
 
 guard::parts::parts(runtime::gateway& to, std::vector<const schema::aggregate_contract*> all, guard_options how)
-    : contracts(std::move(all)),
+    : contracts(std::move(all), how.placement),
+      leader_of(std::move(how.leader_of)),
       sealed(sealing(how.with.through ? *how.with.through : to, contracts, how.with.keys, opened_for::clients)),
       callers(std::move(how.operators), how.now, how.with),
       now(how.now),
@@ -103,7 +104,7 @@ result<guard::parts::admission> guard::parts::admit(const caller& who, const run
   if (type == types.end()) return failure(unknown_type(name));
   const known_command* command = nullptr;
   std::vector<std::string> texts;
-  result<void> ids_fit;
+  auto ids_fit = check_placement_key(request.entity.id(), contracts.placement());
   BV_TRY(schema::read_message(request.command, [&](capnp::MessageReader& message) {
     const auto root = message.getRoot<capnp::AnyStruct>();
     const auto& commands = type->contract->command_root();
@@ -111,7 +112,8 @@ result<guard::parts::admission> guard::parts::admit(const caller& who, const run
     if (ordinal >= type->commands.size()) return;
     command = &type->commands[ordinal];
     for (const auto* id : command->ids)
-      if (ids_fit) ids_fit = check_own_id(*id, schema::read_member_text(root, commands, ordinal, *id));
+      if (ids_fit)
+        ids_fit = check_own_id(*id, schema::read_member_text(root, commands, ordinal, *id), contracts.placement());
     texts.reserve(command->made_at.fields().size());
     for (const auto* field : command->made_at.fields())
       texts.emplace_back(schema::read_member_text(root, commands, ordinal, *field));
@@ -255,6 +257,9 @@ guard::guard(runtime::gateway& behind, std::vector<const schema::aggregate_contr
 
 const credentials& guard::callers() const { return parts_->callers; }
 const contract_book& guard::contracts() const { return parts_->contracts; }
+std::string guard::leader_of(const entity_key& entity) const {
+  return parts_->leader_of ? parts_->leader_of(entity) : std::string();
+}
 runtime::tracer& guard::tracing() const { return parts_->tracing; }
 const throttle* guard::limits() const { return parts_->with.limits.get(); }
 

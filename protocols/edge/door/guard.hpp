@@ -33,6 +33,8 @@ struct guard_options {
   std::shared_ptr<const member_index> members = {};  ///< null: nobody is a member of anything
   std::shared_ptr<signal_exchange> signals = {};     ///< null: signals are checked, then dropped
   runtime::tracer* tracer = nullptr;  ///< the node's; null: nothing is recorded, and trace IDs repeat in every process
+  placement_keys placement = placement_keys::accepted;
+  std::function<std::string(const entity_key&)> leader_of = {};  ///< as runtime::node::leader_of()
 };
 
 /// Whether somebody may do something, and why.
@@ -65,6 +67,8 @@ class guard {
 
   [[nodiscard]] const credentials& callers() const;
   [[nodiscard]] const contract_book& contracts() const;
+  /// The name of the node to which a client had best send its next request for the entity. Empty if there is no hint.
+  [[nodiscard]] std::string leader_of(const entity_key& entity) const;
   /// Protocols start the span of each request with it.
   [[nodiscard]] runtime::tracer& tracing() const;
 

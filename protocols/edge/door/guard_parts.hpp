@@ -37,6 +37,7 @@ struct guard::parts : std::enable_shared_from_this<parts> {
   parts(runtime::gateway& to, std::vector<const schema::aggregate_contract*> all, guard_options how);
 
   const contract_book contracts;
+  const std::function<std::string(const entity_key&)> leader_of;
   const owner_scopes for_owners{contracts};
   const std::unique_ptr<runtime::gateway> sealed;
   runtime::gateway& behind = *sealed;

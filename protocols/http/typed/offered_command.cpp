@@ -17,12 +17,13 @@ offered_command::offered_command(const schema::aggregate_contract& contract, con
     : of(contract), command(type), made_at_(contract, type, contracts) {}
 
 result<offered_command::outcome> offered_command::prepare(const edge::caller& who, const wish& said,
+                                                          edge::placement_keys keys,
                                                           runtime::command_request& request) const {
   std::string command_id;
   if (said.key) {
     BV_ASSIGN(command_id, command_id_for(*said.key, who.principal(), "idempotencyKey"));
   }
-  const auto names = edge::naming_of(command_id, of.name(), who.principal());
+  const auto names = edge::naming_of(command_id, of.name(), who.principal(), keys);
   const auto* const route = schema::route_without_id(command.routes);
   const auto id =
       said.id.empty() && route ? edge::new_entity_id(route->entity, route->prefix, names) : std::string(said.id);
@@ -47,7 +48,7 @@ void offered_command::send(const edge::door& in, const edge::caller& who, const 
                            const wish& said, std::function<void(result<outcome>)> answer) const {
   runtime::command_request request{
       .from = traced_by, .deadline = said.deadline, .expected_version = said.expected_version};
-  auto known = prepare(who, said, request);
+  auto known = prepare(who, said, in.contracts().placement(), request);
   if (!known) return answer(std::move(known));
   auto tell = [known = *std::move(known), answer = std::move(answer)](result<edge::ending> ended) mutable {
     if (!ended) return answer(failure(std::move(ended).error()));

@@ -41,7 +41,8 @@ class offered_command {
   const schema::command_type& command;
 
  private:
-  result<outcome> prepare(const edge::caller& who, const wish& said, runtime::command_request& request) const;
+  result<outcome> prepare(const edge::caller& who, const wish& said, edge::placement_keys keys,
+                          runtime::command_request& request) const;
 
   const edge::place_template made_at_;
 };

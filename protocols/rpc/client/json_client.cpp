@@ -8,7 +8,7 @@
 #include "base/schema/json/json.hpp"
 #include "protocols/edge/intake.hpp"
 #include "protocols/rpc/client/attempts.hpp"
-#include "protocols/rpc/client/remote_client.hpp"
+#include "protocols/rpc/client/cluster_client.hpp"
 #include "protocols/rpc/named.hpp"
 #include "protocols/rpc/waiting.hpp"
 
@@ -71,7 +71,8 @@ std::vector<std::string> cursors_in(const followed_events& page) {
 }  // namespace
 
 struct json_client::parts {
-  std::unique_ptr<remote_client> node;
+  std::unique_ptr<cluster_client> cluster;
+  remote_client* node = nullptr;  ///< its first node
   std::string tenant;
   std::chrono::milliseconds retry_for, patience;
   std::string query_tenant = {};  ///< empty: the credential's
@@ -92,13 +93,20 @@ result<std::unique_ptr<json_client>> json_client::connect(const std::string& add
 
 result<std::unique_ptr<json_client>> json_client::connect(const std::string& address, const json_client_options& how,
                                                           const json_session& session) {
+  return connect(address, how, session, {});
+}
+
+result<std::unique_ptr<json_client>> json_client::connect(const std::string& address, const json_client_options& how,
+                                                          const json_session& session,
+                                                          const std::map<std::string, std::string>& nodes) {
   remote_options wanted;
   wanted.principal = how.principal;
   wanted.token = session.token;
   wanted.patience = how.patience;
   if (!how.authority.empty()) wanted.tls = tls_options{.authority = how.authority};
-  BV_ASSIGN(auto node, remote_client::connect(address, std::move(wanted)));
-  auto made = std::make_unique<parts>(parts{std::move(node), session.tenant, session.retry_for, how.patience});
+  BV_ASSIGN(auto cluster, cluster_client::connect(address, std::move(wanted), nodes));
+  auto* const node = &cluster->first();
+  auto made = std::make_unique<parts>(parts{std::move(cluster), node, session.tenant, session.retry_for, how.patience});
   if (session.token.empty() && session.tenant != entity_key::default_tenant) made->query_tenant = session.tenant;
   return std::unique_ptr<json_client>(new json_client(std::move(made)));
 }
@@ -120,7 +128,7 @@ result<json_receipt> json_client::parts::send(std::string_view entity, std::stri
   const auto names = edge::naming_of_client([&](std::string_view field) { return made_id(how.key, to.key, field); });
   BV_ASSIGN(const auto ids, edge::take_in(draft, *to.contract, *known, names, request));
   attempts tries(retry_for, how.stop);
-  const auto done = tries.run<runtime::receipt>([&](auto answer) { node->entities().ask(request, std::move(answer)); });
+  const auto done = tries.run<runtime::receipt>([&](auto answer) { cluster->ask(request, std::move(answer)); });
   if (!done) {
     told.unsure = tries.unsure();
     told.rejection = std::ranges::count(known->rejections, done.error().code, &schema::rejection::code) > 0;
@@ -158,7 +166,7 @@ result<std::string> json_client::ask(std::string_view entity, std::string_view c
 result<json_state> json_client::read(std::string_view entity) {
   BV_ASSIGN(const auto of, parts_->find(entity));
   BV_ASSIGN(const auto seen, attempts(parts_->retry_for).run<runtime::entity_view>([&](auto answer) {
-    parts_->node->entities().view({.entity = of.key}, std::move(answer));
+    parts_->cluster->view({.entity = of.key}, std::move(answer));
   }));
   if (seen.version == 0) return failure(error_kind::not_found, "not_found", "there is no " + std::string(entity));
   BV_ASSIGN(auto json, schema::to_json(of.contract->state(), seen.state));

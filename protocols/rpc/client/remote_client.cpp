@@ -94,6 +94,12 @@ struct remote_client::parts final : runtime::gateway, kj::TaskSet::ErrorHandler 
     if (how.on_news) how.on_news(news);
   }
   void begin(std::uint64_t number);
+  auto answer_reader(const entity_key& entity) {
+    return [this, entity = how.on_leader ? entity : entity_key()](auto&& got) {
+      if (how.on_leader) how.on_leader(entity, text_of(got.getLeader()));
+      return read(got.getAnswer());
+    };
+  }
 };
 
 /// Tells a follower of ours what the node says, and the node when he has heard it.
@@ -169,22 +175,23 @@ void remote_client::parts::call(timestamp deadline, answer_handler<T> answer, Se
 
 void remote_client::parts::ask(runtime::command_request request, runtime::receipt_handler answer) {
   const auto deadline = request.deadline;
-  call<runtime::receipt>(deadline, std::move(answer), [request = std::move(request)](wire::Node::Client& node) {
+  call<runtime::receipt>(deadline, std::move(answer), [this, request = std::move(request)](wire::Node::Client& node) {
     auto asked = node.askRequest();
     write(request, wall_clock(), asked.initCommand());
-    return asked.send().then([](auto&& got) { return read(got.getAnswer()); });
+    return asked.send().then(answer_reader(request.entity));
   });
 }
 
 void remote_client::parts::view(runtime::view_request request, runtime::view_handler answer) {
   const auto deadline = request.deadline;
-  call<runtime::entity_view>(deadline, std::move(answer), [request = std::move(request)](wire::Node::Client& node) {
-    auto asked = node.viewRequest();
-    asked.setEntity(request.entity.text());
-    asked.setPatienceNs(patience_ns(request.deadline, wall_clock()));
-    asked.setStale(request.wanted == runtime::consistency::stale);
-    return asked.send().then([](auto&& got) { return read(got.getAnswer()); });
-  });
+  call<runtime::entity_view>(deadline, std::move(answer),
+                             [this, request = std::move(request)](wire::Node::Client& node) {
+                               auto asked = node.viewRequest();
+                               asked.setEntity(request.entity.text());
+                               asked.setPatienceNs(patience_ns(request.deadline, wall_clock()));
+                               asked.setStale(request.wanted == runtime::consistency::stale);
+                               return asked.send().then(answer_reader(request.entity));
+                             });
 }
 
 /// Once: a link, and the contracts if they are needed. Without success there is no link.

@@ -40,6 +40,8 @@ struct remote_options {
   /// Reads the contracts again after each reconnection, because the node may have restarted with other code. Earlier
   /// contracts stay valid as long as the client.
   bool refreshes_contracts = false;
+  /// Gets the leader hint of each response to a command or read, before its handler. As `on_news`, it must not block.
+  std::function<void(const entity_key&, const std::string& node)> on_leader = {};
 };
 
 /// A node behind a socket. When the connection is lost it connects again by itself, and

@@ -22,6 +22,7 @@ class service final : public edge::service {
   result<void> serve(edge::door& in) override {
     const auto& chosen = around_.config.of<settings>();
     server_options how{.places = {}, .node_name = in.node_name(), .bounds = {}, .watch = around_.watch};
+    how.leader_of = [&in](const entity_key& entity) { return in.entities().leader_of(entity); };
     // Twice a command leaves room for the call that carries it.
     how.bounds.message_size_bytes_max = std::max(
         how.bounds.message_size_bytes_max, 2 * around_.config.of<sagas::saga_settings>().command_size_bytes_max());

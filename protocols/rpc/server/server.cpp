@@ -232,6 +232,7 @@ result<std::unique_ptr<server>> server::start(server_options how, node_client& c
   made->node.emplace(served_node{made->loop, made->client_for, made->how.bounds, made->counted, made->how.node_name,
                                  made->contracts.getRoot<wire::Contracts>().asReader(), made->how.watch,
                                  made->how.tracer});
+  made->node->leader_of = made->how.leader_of;
   made->loop.run([&] { made->on_loop = std::make_unique<parts::inside>(*made); });
   return std::unique_ptr<server>(new server(std::move(made)));
 }

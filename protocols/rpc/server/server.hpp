@@ -35,6 +35,7 @@ struct server_options {
   edge::server_watch* watch = nullptr;  ///< null: nobody is told; else it must outlive the server
   runtime::tracer* tracer = nullptr;    ///< null: a client's traceparent is passed on unchanged
   edge::shares each = {};               ///< of the connections of each place
+  std::function<std::string(const entity_key&)> leader_of = {};  ///< as edge::guard::leader_of()
 };
 
 /// Serves a node to programs, as rpc.capnp says. One thread of its own.

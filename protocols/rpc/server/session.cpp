@@ -55,6 +55,7 @@ class session final : public wire::Node::Server {
   kj::Promise<void> ask(AskContext context) override {
     auto request = read(context.getParams().getCommand(), runtime::system_clock().now()).and_then(with_sound_caller);
     context.releaseParams();
+    if (request) name_leader(context, request->entity);
     edge::call_note note{"ask", request ? request->entity.text() : ""};
     return answer<runtime::receipt>(
         context, std::move(note), std::move(request),
@@ -76,6 +77,7 @@ class session final : public wire::Node::Server {
       return runtime::view_request{std::move(entity), deadline_in(asked.getPatienceNs(), runtime::system_clock().now()),
                                    asked.getStale() ? runtime::consistency::stale : runtime::consistency::linearizable};
     });
+    if (request) name_leader(context, request->entity);
     return answer<runtime::entity_view>(
         context, {"view", request ? request->entity.text() : ""}, std::move(request),
         [this](auto& what, auto handler) { client_->entities().view(std::move(what), std::move(handler)); },
@@ -177,6 +179,11 @@ class session final : public wire::Node::Server {
                         " calls in flight; nothing was done",
                     {},
                     retry_after_ms});
+  }
+
+  void name_leader(auto& context, const entity_key& entity) const {
+    if (const auto leader = node_.leader_of ? node_.leader_of(entity) : ""; !leader.empty())
+      context.getResults().setLeader(leader);
   }
 
   /// Admits, asks, and writes the answer when it has come. `request` is no value: the note beside it may be made of it.

@@ -24,6 +24,7 @@ struct served_node {
   runtime::tracer* tracer = nullptr;    ///< may be null
   bool stopping = false;                ///< new calls are refused
   std::size_t calls_in_flight = 0;
+  std::function<std::string(const entity_key&)> leader_of = {};
 };
 
 /// What one connection has under way, however often it says hello.

@@ -10,6 +10,8 @@ interface Start {
   scopes: string[];
   /** The provider of card payments: "mock", "stripe" or "soap". Empty if no application takes payments. */
   paymentProvider: string;
+  /** Present if new IDs should get a placement key. */
+  placementKeys?: "generated";
   /** Those that the node serves and the visitor has a scope for. */
   applications: { address: string; title: string }[];
   /** The answer to the page's `bv-first`, at the application's own address. */

@@ -171,6 +171,7 @@ void supervisor::let_go() {
   input_.reset();
   cause_.reset();
   planned_.reset();
+  if (std::exchange(armed_, {}) != timestamp{}) services_.cancel_alarm();
 }
 
 result<void> supervisor::find_definition() {
@@ -368,7 +369,7 @@ void supervisor::arm() {
     wish(working_.steps[working_.current].retry_at);
   if (next == timestamp{} || (armed_ != timestamp{} && armed_ <= next)) return;
   armed_ = next;
-  services_.after(std::max(next - services_.now(), duration::zero()), [this, next] {
+  services_.set_alarm(std::max(next - services_.now(), duration::zero()), [this, next] {
     if (armed_ != next) return;  // another came first
     armed_ = {};
     tick();

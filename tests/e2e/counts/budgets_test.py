@@ -17,7 +17,7 @@ class budgets_test(unittest.TestCase):
 
     def test_fsyncs_allocations_and_puts_of_a_checkout(self) -> None:
         counts = operation_counts.checkout_counts()
-        self.assertEqual(counts.keys(), {"fsyncs", "allocations", "puts"})
+        self.assertEqual(counts.keys(), {"fsyncs", "batches", "allocations", "puts"})
         self.check(counts)
 
     def test_allocations_of_a_consistent_list(self) -> None:
@@ -34,6 +34,12 @@ class budgets_test(unittest.TestCase):
         scoring_percent = 100 * (operation_counts.scored_checkout_instructions() / instructions - 1)
         print(f"instructions that fraud scoring adds: {scoring_percent:.1f} % of 5 %", flush=True)
         self.assertLessEqual(scoring_percent, 5)
+
+    @long_only
+    def test_batches_per_shopper(self) -> None:
+        if build_kind() != "release":
+            self.skipTest("the budget is that of a release build")
+        self.check({"batches_16": min(operation_counts.batches_per_shopper() for _ in range(3))})
 
     @long_only
     def test_context_switches_of_a_lone_command(self) -> None:

@@ -2,13 +2,16 @@
 
 The node is a process of its own, with 16 shards and auth mode `dev`. A checkout is one HTTP request with `Prefer: wait` for a
 filled cart of two lines, and the mock provider approves it. docs/reference/benchmarks.md describes the method."""
+import json
+import subprocess
 import time
 from collections import Counter
 from collections.abc import Iterator
 from contextlib import AbstractContextManager, ExitStack, closing, contextmanager
+from itertools import pairwise
 from pathlib import Path
 
-from bv_node import Node, eventually, pause, temporary_folder
+from bv_node import Node, binary, eventually, pause, temporary_folder
 from cluster import Cluster
 from probed_node import ProbedNode, attach_probe, context_switches
 from raw_clients import RawClients, post
@@ -16,6 +19,8 @@ from raw_clients import RawClients, post
 # Name: (description, budget)
 BUDGETS = {
     "fsyncs": ("sequential fsyncs of a lone checkout", 3),
+    "batches": ("batches of a lone checkout", 9),
+    "batches_16": ("batches per shopper, 16 clients", 7.5),
     "instructions": ("instructions per checkout, under load", 950_000),
     "allocations": ("allocations per checkout", 600),
     "puts": ("read-model puts per checkout", 12),
@@ -65,17 +70,18 @@ class Shop:
 
     def checkout_requests(self, count: int) -> list[bytes]:
         self.ordered += count
-        return [post("/api/orders", {"orderId": f"order-{cart}"}, f"buyer-{cart}", "Prefer: wait=20\r\n")
+        return [post("/api/orders", {"orderId": f"order-{cart}!at={cart}"}, f"buyer-{cart}", "Prefer: wait=20\r\n")
                 for cart in range(self.ordered - count, self.ordered)]
 
-    def sequential_fsyncs(self) -> int:
-        """The fewest fsyncs between a request and its response. Timing can split a commit, but cannot shorten the chain."""
-        counts = []
+    def lone_counts(self) -> dict[str, float]:
+        """The fewest fsyncs and batches between a request and its response. Timing can split them, but cannot shorten the chain."""
+        fsyncs, batches = [], [self.node.metrics()["bv_batch_records_count"]]
         for request in self.checkout_requests(LONE_CHECKOUTS):
             before = self.node.probe.fsyncs
             self.clients.send([request], b"200")
-            counts.append(self.node.probe.fsyncs - before)
-        return min(counts)
+            fsyncs.append(self.node.probe.fsyncs - before)
+            batches.append(self.node.metrics()["bv_batch_records_count"])
+        return {"fsyncs": min(fsyncs), "batches": min(after - before for before, after in pairwise(batches))}
 
     def read(self) -> tuple[Counter[str], bool]:
         """The counts so far, and whether reactions and read models have caught up."""
@@ -138,9 +144,17 @@ def open_shop(under_callgrind: bool) -> Iterator[Shop]:
 
 
 def checkout_counts() -> dict[str, float]:
-    """`fsyncs`, `allocations` and `puts`."""
+    """`fsyncs`, `batches`, `allocations` and `puts`."""
     with open_shop(under_callgrind=False) as shop:
-        return {"fsyncs": shop.sequential_fsyncs(), **shop.counts_under_load()}
+        return {**shop.lone_counts(), **shop.counts_under_load()}
+
+
+def batches_per_shopper() -> float:
+    """A shopper sends two add-to-cart requests and an awaited checkout. It depends on timing which commands share a batch."""
+    with temporary_folder() as folder:
+        done = subprocess.run([binary(), "bench", "checkout-http", "--clients", "16", "--seconds", "2", "--json", "--folder", folder],
+                              capture_output=True, text=True, check=True, timeout=300)
+    return float(json.loads(done.stdout)["node_per_op"]["batches"])
 
 
 def checkout_instructions() -> float:

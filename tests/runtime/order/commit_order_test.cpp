@@ -35,12 +35,14 @@ struct ordered_shards {
 
   std::array<committed_batch, 3> newest{};
   std::vector<place> journal, published;
+  std::array<storage::log_index, 3> durable_through{};
   commit_order order{3,
                      {[](storage::shard_id, const event_kinds&) {},
                       [this](const commit_order::entry& durable) {
                         CHECK_FALSE(may_block());
                         published.emplace_back(durable.shard, durable.batch.index);
-                      }}};
+                      },
+                      [this](storage::shard_id shard) { return durable_through.at(shard.value); }}};
 };
 
 TEST_CASE("commit_order: the shard that commits first publishes the earlier batches of other shards") {
@@ -119,4 +121,13 @@ TEST_CASE("commit_order: whichever shard commits, a prefix of the journal is pub
 }
 
 }  // namespace
+TEST_CASE("commit order: the first shard that hears of an fsync publishes all its batches") {
+  ordered_shards shards;
+  const auto first = shards.append(0), second = shards.append(1);
+  shards.append(2);
+  shards.durable_through = {first.second, second.second, {}};
+  shards.commit(first);
+  CHECK(shards.published == std::vector{first, second});
+}
+
 }  // namespace bv::runtime

@@ -39,3 +39,19 @@ TEST_CASE("delayed actions: one that adds itself again at once does not run for 
   later.run(timestamp{5});
   CHECK(runs == 2);
 }
+
+TEST_CASE("delayed actions: one that is no longer wanted neither runs nor needs a wake-up") {
+  delayed_actions later;
+  std::string ran;
+  auto first = std::make_shared<const bool>(), second = std::make_shared<const bool>();
+  later.add(
+      timestamp{10}, [&] { ran += 'a'; }, first);
+  later.add(
+      timestamp{20}, [&] { ran += 'b'; }, second);
+  later.add(
+      timestamp{20}, [&] { ran += 'c'; }, first);
+  first.reset();
+  CHECK(later.next() == timestamp{20});
+  later.run(timestamp{20});
+  CHECK(ran == "b");
+}

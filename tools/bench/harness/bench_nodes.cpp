@@ -139,6 +139,7 @@ result<operation_costs> bench_nodes::costs() {
     BV_ASSIGN(const auto metrics, http_client::get(nodes_[i].address(), "/metrics", {.within = one_look}));
     sum.cpu_us += cpu_seconds_of(nodes_[i].pid()) * 1e6;
     sum.fsyncs += number_after_label(metrics.body, "bv_commit_seconds_count ");
+    sum.batches += number_after_label(metrics.body, "bv_batch_records_count ");
     sum.read_model_puts += number_after_label(metrics.body, "bv_read_model_writes_total ");
     sum.context_switches += voluntary_switches_of(nodes_[i].pid());
   }

@@ -25,6 +25,7 @@ boost::json::value or_null(const std::optional<operation_costs>& costs) {
   if (!costs) return nullptr;
   return boost::json::object{{"cpu_us", costs->cpu_us},
                              {"fsyncs", costs->fsyncs},
+                             {"batches", costs->batches},
                              {"read_model_puts", costs->read_model_puts},
                              {"context_switches", costs->context_switches},
                              {"allocations", or_null(costs->allocations)}};
@@ -65,8 +66,9 @@ std::string to_text(const bench_result& of) {
   if (of.p50_ms) text += fmt::format("\n  p50 {:.3f} ms, p99 {:.3f} ms", *of.p50_ms, of.p99_ms.value_or(0));
   if (of.cpu_us_per_op) text += fmt::format("\n  {:.2f} us CPU an operation", *of.cpu_us_per_op);
   if (const auto& costs = of.node_per_op) {
-    text += fmt::format("\n  node only: {:.2f} us CPU, {:.3g} fsyncs, {:.3g} read-model puts, {:.3g} context switches",
-                        costs->cpu_us, costs->fsyncs, costs->read_model_puts, costs->context_switches);
+    text += fmt::format(
+        "\n  node only: {:.2f} us CPU, {:.3g} fsyncs, {:.3g} batches, {:.3g} read-model puts, {:.3g} context switches",
+        costs->cpu_us, costs->fsyncs, costs->batches, costs->read_model_puts, costs->context_switches);
     if (costs->allocations) text += fmt::format(", {:.0f} allocations", *costs->allocations);
   }
   for (const auto& one : of.curves) {

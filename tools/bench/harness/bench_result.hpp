@@ -20,7 +20,8 @@ struct curve {
 /// What one operation costs the nodes, without their clients.
 struct operation_costs {
   double cpu_us = 0;
-  double fsyncs = 0;  ///< commits of the journal
+  double fsyncs = 0;   ///< commits of the journal
+  double batches = 0;  ///< of all shards
   double read_model_puts = 0;
   double context_switches = 0;             ///< voluntary ones
   std::optional<double> allocations = {};  ///< calls of `operator new`; only under tools/probe/run

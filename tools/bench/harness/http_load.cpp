@@ -8,6 +8,7 @@
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/write.hpp>
 #include <charconv>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string_view>
@@ -38,14 +39,26 @@ class client {
       : socket_(io), timer_(io), load_(load), number_(number) {}
 
   void connect(std::uint16_t port) {
-    socket_.connect({asio::ip::address_v4::loopback(), port});
-    socket_.set_option(asio::ip::tcp::no_delay(true));
+    own_port_ = port;
+    use_port(port);
     send_when_due();
   }
 
  private:
   static constexpr std::chrono::milliseconds retry_pause{50};
   static constexpr double retry_seconds_max = 60;
+
+  void use_port(std::uint16_t port) {
+    if (port == port_) return;
+    const auto parked = [this](std::uint16_t of) -> auto& {
+      return other_sockets_.try_emplace(of, socket_.get_executor()).first->second;
+    };
+    std::swap(socket_, parked(std::exchange(port_, port)));
+    std::swap(socket_, parked(port));
+    if (socket_.is_open()) return;
+    socket_.connect({asio::ip::address_v4::loopback(), port});
+    socket_.set_option(asio::ip::tcp::no_delay(true));
+  }
 
   void send_when_due() {
     const auto& form = load_.form;
@@ -63,6 +76,8 @@ class client {
     if ((between_rounds && sent_at_ >= load_.until) || load_.failed) return socket_.close();
     request_ = opened_ ? load_.next(number_, count_++) : load_.form.opening;
     if (request_.empty()) return socket_.close();
+    const auto chosen = load_.form.choose_port ? load_.form.choose_port(request_) : std::uint16_t{0};
+    use_port(chosen != 0 ? chosen : own_port_);
     write();
   }
 
@@ -106,6 +121,8 @@ class client {
   }
 
   asio::ip::tcp::socket socket_;
+  std::map<std::uint16_t, asio::ip::tcp::socket> other_sockets_;  ///< by port
+  std::uint16_t own_port_ = 0, port_ = 0;
   asio::steady_timer timer_;
   load_state& load_;
   const std::uint32_t number_;

@@ -28,6 +28,8 @@ struct wire_form {
   /// If it is not 0, the connections take turns to begin `rounds_max` rounds at this rate.
   double rounds_per_second = 0;
   std::uint64_t rounds_max = 0;
+  /// If set, it chooses the port of each request; 0 stands for the connection's own.
+  std::function<std::uint16_t(std::string_view request)> choose_port = {};
 };
 wire_form plain_http();
 /// Retries after 503 and 504, as the client of a cluster must during an election. Commands need with_idempotency_key().

@@ -10,6 +10,7 @@
 #include "actors/shop/commerce/contracts/inventory.hpp"
 #include "actors/shop/commerce/contracts/order.hpp"
 #include "actors/shop/commerce/contracts/payment.hpp"
+#include "base/entity_key.hpp"
 #include "base/schema/ordinal.hpp"
 #include "base/schema/sagas/saga.hpp"
 #include "runtime/log/interest_in.hpp"
@@ -112,7 +113,9 @@ class checkouts {
 
 }  // namespace
 
-std::string order_id(std::uint64_t number) { return "order-" + std::to_string(number); }
+std::string order_id(std::uint64_t number) {
+  return with_placement_key("order-" + std::to_string(number), std::to_string(number));
+}
 std::string sku_of_line(std::uint64_t cart, std::uint64_t line) {
   return shop::sku((cart * 7 + line * 13) % checkout_skus);
 }

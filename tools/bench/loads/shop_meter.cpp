@@ -55,6 +55,7 @@ result<shop_meter::totals> shop_meter::finish(std::uint64_t operations) {
                   .cpu_us_per_op = (after.cpu_seconds - before_.cpu_seconds) * 1e6 / count,
                   .node = {.cpu_us = (after.node_cpu_seconds - before_.node_cpu_seconds) * 1e6 / count,
                            .fsyncs = (after.fsyncs - before_.fsyncs) / count,
+                           .batches = (after.batches - before_.batches) / count,
                            .read_model_puts = (after.read_model_puts - before_.read_model_puts) / count,
                            .context_switches = (after.context_switches - before_.context_switches) / count}};
   if (after.allocations && before_.allocations)
@@ -80,6 +81,7 @@ shop_meter::reading shop_meter::read() const {
           .cpu_seconds = cpu_seconds_in(process),
           .node_cpu_seconds = cpu_seconds_in(process) - cpu_seconds_in(clients),
           .fsyncs = static_cast<double>(shop_->running().journal_commits()),
+          .batches = static_cast<double>(shop_->node().metrics().batch_records.count),
           .read_model_puts = static_cast<double>(shop_->running().read_model_writes()),
           .context_switches = static_cast<double>(process.ru_nvcsw - clients.ru_nvcsw),
           .allocations = allocations_of_other_threads()};

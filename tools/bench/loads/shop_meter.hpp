@@ -28,7 +28,7 @@ class shop_meter {
  private:
   struct reading {
     double wall_seconds = 0, cpu_seconds = 0, node_cpu_seconds = 0;
-    double fsyncs = 0, read_model_puts = 0, context_switches = 0;
+    double fsyncs = 0, batches = 0, read_model_puts = 0, context_switches = 0;
     std::optional<double> allocations;
   };
 

@@ -110,6 +110,9 @@ result<void> running_node::parts::open_door() {
   edge::door_options how{.guarded = {.operators = config.auth.operators,
                                      .in_flight_per_shard_max = config.runtime.in_flight_per_shard_max,
                                      .each = config.door}};
+  if (config.node.placement_keys) how.guarded.placement = edge::placement_keys::generated;
+  if (config.storage.format == 1) how.guarded.placement = edge::placement_keys::rejected;
+  how.guarded.leader_of = [this](const entity_key& entity) { return node->leader_of(entity); };
   how.guarded.each.rejections = rejections;
   how.on_exception = [this](std::string_view why) {
     log.write(log_level::error, "door", "a read failed with an internal error", {{"why", std::string(why)}});
@@ -156,6 +159,7 @@ edge::environment running_node::parts::surroundings() {
     });
   };
   for (const auto& client : outbound) around.page_values.merge(client->page_values());
+  if (config.node.placement_keys) around.page_values["placementKeys"] = "generated";
   around.apps = app_choice_of(*whole.domains).on;
   // Reserved even in a program without the application, because stored data may belong to such principals.
   around.reserved_principal_prefixes = {"bv_device:"};

@@ -31,7 +31,7 @@ struct unveiler {
         one.bounds = {.max_length = one.bounds.max_length};
         one.required = false;
       }
-      one.internal = one.generated = one.drawn = false;
+      one.internal = one.generated = one.drawn = one.placed = false;
       one.if_absent.clear();
     }
     made->set_fields(std::move(fields));

@@ -50,7 +50,7 @@ struct RemoveItem {
 struct Clear {}
 
 struct Checkout {
-  orderId @0 :Text $Bv.generated $Bv.minLength(1) $Bv.maxLength(100) $Bv.pattern("[A-Za-z0-9._:~-]+");
+  orderId @0 :Text $Bv.generated $Bv.placed $Bv.minLength(1) $Bv.maxLength(100) $Bv.pattern("[A-Za-z0-9._:~-]+(!at=[A-Za-z0-9._:~-]+)*");
   shipTo @1 :Address $Bv.optional;
   billTo @2 :Address $Bv.optional $Bv.doc("Defaults to the shipping address.");
   shipping @3 :Text $Bv.optional $Bv.maxLength(40) $Bv.doc("ID of the shipping method; defaults to the cheapest.") $Bv.example("\"parcel\"");

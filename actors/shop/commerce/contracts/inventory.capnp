@@ -104,19 +104,19 @@ struct SetAvailable {
 }
 
 struct Reserve {
-  reservationId @0 :Text $Bv.minLength(1) $Bv.maxLength(128) $Bv.pattern("[A-Za-z0-9._:~-]+") $Bv.example("\"order-1\"");
+  reservationId @0 :Text $Bv.minLength(1) $Bv.maxLength(128) $Bv.pattern("[A-Za-z0-9._:~-]+(!at=[A-Za-z0-9._:~-]+)*") $Bv.example("\"order-1\"");
   quantity @1 :UInt32 $Bv.min(1) $Bv.max(1000) $Bv.example("2");
   orderedAt @2 :Int64 $Bv.instant $Bv.doc("When the goods were ordered; defaults to now. Selects the product that had the SKU at that time.");
 }
 
 struct Hold {
-  reservationId @0 :Text $Bv.minLength(1) $Bv.maxLength(128) $Bv.pattern("[A-Za-z0-9._:~-]+");
+  reservationId @0 :Text $Bv.minLength(1) $Bv.maxLength(128) $Bv.pattern("[A-Za-z0-9._:~-]+(!at=[A-Za-z0-9._:~-]+)*");
   quantity @1 :UInt32 $Bv.min(1) $Bv.max(1000);
   orderedAt @2 :Int64 $Bv.instant $Bv.doc("As for reserve.");
 }
 
-struct Release { reservationId @0 :Text $Bv.minLength(1) $Bv.maxLength(128) $Bv.pattern("[A-Za-z0-9._:~-]+"); }
-struct Commit { reservationId @0 :Text $Bv.minLength(1) $Bv.maxLength(128) $Bv.pattern("[A-Za-z0-9._:~-]+"); }
+struct Release { reservationId @0 :Text $Bv.minLength(1) $Bv.maxLength(128) $Bv.pattern("[A-Za-z0-9._:~-]+(!at=[A-Za-z0-9._:~-]+)*"); }
+struct Commit { reservationId @0 :Text $Bv.minLength(1) $Bv.maxLength(128) $Bv.pattern("[A-Za-z0-9._:~-]+(!at=[A-Za-z0-9._:~-]+)*"); }
 
 struct Restock {
   returnId @0 :Text $Bv.minLength(1) $Bv.maxLength(128) $Bv.doc("The order or return that the goods come from.");

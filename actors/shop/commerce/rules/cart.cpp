@@ -4,6 +4,7 @@
 
 #include <bitvelocity/aggregate.hpp>
 #include <bitvelocity/mutation.hpp>
+#include <bitvelocity/toolkit/rules.hpp>
 #include <chrono>
 
 #include "actors/shared/risk/rules/history.hpp"
@@ -122,6 +123,7 @@ decision on(const state& now, const clear&, const runtime::context& about) {
 decision on(const state& now, const checkout& wish, const runtime::context& about) {
   BV_TRY(require_open(now));
   if (now.lines.empty()) return rejected("cart_empty", "there is nothing in the cart to order");
+  if (!placement_key_of(wish.order_id).empty()) BV_TRY(common::require_feature_level(about, runtime::level_after_0_3));
   // Of two who bring the same id at once, the saga gives it to one.
   if (find_order(about, wish.order_id))
     return rejected("order_exists", "order " + wish.order_id + " already exists; choose another id, or omit it",

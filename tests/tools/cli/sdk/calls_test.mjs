@@ -165,3 +165,31 @@ test("a running node's contracts give the same client, and what its protocols ad
   const theirs = new Set(output(program, "client", "ts", "--connect", node.socket).split("\n"));
   assert.deepEqual(text.split("\n").filter((line) => !theirs.has(line)), []);
 });
+
+test("an entity's requests follow the leader hint to a configured node, and return to `url` after a failure", async () => {
+  const hosts = [];
+  let leader = "b", down;
+  const client = connect({
+    url: "http://any", user: "hinted", nodes: { b: "http://b/", c: "http://c" },
+    async fetch(url, request) {
+      const { host, pathname } = new URL(url);
+      hosts.push(host);
+      if (host === down) throw new TypeError("fetch failed");
+      const response = await fetch(node.url + pathname, request);
+      return new Response(response.body, { status: response.status, headers: [...response.headers, ["Bv-Leader", leader]] });
+    },
+  });
+  const add = async () => accepted(await client.ask("cart", "addItem", mug));
+  await add();
+  await add();
+  await client.state("cart");
+  await client.state("product/MUG-1");
+  assert.deepEqual(hosts.splice(0), ["any", "b", "b", "any"]);
+  [down, leader] = ["b", "c"];
+  await add();
+  leader = "http://elsewhere";
+  await add();
+  await add();
+  assert.deepEqual(hosts, ["b", "any", "c", "any"]);
+  assert.equal(await mugsOf("hinted"), 5);
+});

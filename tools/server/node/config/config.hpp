@@ -37,6 +37,7 @@ struct node_settings {
   std::optional<std::vector<std::string>> apps = {};  ///< nothing: the program's default
   std::chrono::milliseconds clock_tolerance{10'000};
   std::string zone = {};  ///< empty: none
+  bool placement_keys = false;
 };
 
 struct cluster_settings {

@@ -48,15 +48,27 @@ result<std::string> parse_data_dir(std::string_view folder) {
 result<app_names> parse_apps(const app_names& names) { return names == app_names{"none"} ? app_names() : names; }
 
 config::table node_table() {
-  return table_of<node_settings>("node")
-      .key("id", config::text("1 to 64 of letters, digits, '.', '_' and '-'", parse_id), &node_settings::id)
-      .key("zone", config::text("up to 64 of letters, digits, '.', '_' and '-'", parse_zone), &node_settings::zone)
-      .key("data_dir", config::text("a directory; created if missing", parse_data_dir), &node_settings::data_dir)
-      .key("apps", config::list("a list of applications; [] for none", parse_apps), &node_settings::apps)
-      .key("sample_data", config::boolean(), &node_settings::sample_data)
-      .key("threads", integer(0, 256, "0 (one for each core) to 256"), &node_settings::threads)
-      .key("clock_tolerance_ms", span<milliseconds>(2'000, 315'360'000'000), &node_settings::clock_tolerance)
-      .key("stop_delay_ms", span<milliseconds>(0, 600'000), &node_settings::stop_delay);
+  config::table table =
+      table_of<node_settings>("node")
+          .key("id", config::text("1 to 64 of letters, digits, '.', '_' and '-'", parse_id), &node_settings::id)
+          .key("zone", config::text("up to 64 of letters, digits, '.', '_' and '-'", parse_zone), &node_settings::zone)
+          .key("data_dir", config::text("a directory; created if missing", parse_data_dir), &node_settings::data_dir)
+          .key("apps", config::list("a list of applications; [] for none", parse_apps), &node_settings::apps)
+          .key("sample_data", config::boolean(), &node_settings::sample_data)
+          .key("threads", integer(0, 256, "0 (one for each core) to 256"), &node_settings::threads)
+          .key("placement_keys", config::boolean(), &node_settings::placement_keys)
+          .key("clock_tolerance_ms", span<milliseconds>(2'000, 315'360'000'000), &node_settings::clock_tolerance)
+          .key("stop_delay_ms", span<milliseconds>(0, 600'000), &node_settings::stop_delay);
+  table.check = [](const config::values& all) {
+    std::vector<error> found;
+    if (all.of<node_settings>().placement_keys && all.of<storage_settings>().format < 2)
+      found.push_back(
+          {error_kind::invalid, "config_value",
+           "an earlier release cannot read IDs with a placement key; remove this setting or [storage] format = 1",
+           "placement_keys"});
+    return found;
+  };
+  return table;
 }
 
 result<std::string> parse_region_name(std::string_view name) {

@@ -5,12 +5,15 @@ import { useLocation } from "wouter-preact";
 import type { Cart, Problem } from "../../../../../protocols/web/shared/client";
 import { node } from "../../../../../protocols/web/shared/node";
 import { useAct, useAnswer } from "../../../../../protocols/web/shared/use_answer";
+import { start } from "../../../../../protocols/web/shared/who";
 import { hasPaymentPage } from "../../../../shared/web/payment_page";
 import { readCart, told } from "../cart/cart";
 import { useWaitingPayment } from "./waiting_payment";
 
 const rereadMs = 300;
-const freshId = (): string => `web-${Array.from(crypto.getRandomValues(new Uint32Array(4)), (part) => part.toString(36)).join("")}`;
+const randomId = (): string => `web-${Array.from(crypto.getRandomValues(new Uint32Array(4)), (part) => part.toString(36)).join("")}`;
+/** With a placement key, the order, its payment and its checkout share a shard. */
+const freshId = (id = randomId()): string => (start.placementKeys ? `${id}!at=${id.slice(-4)}` : id);
 
 export interface Placing {
   busy: boolean;

@@ -17,7 +17,8 @@ namespace {
 
 namespace json = boost::json;
 
-constexpr std::string_view text_options[] = {"personal", "owner", "owner_of", "refers", "generated", "pattern"};
+constexpr std::string_view text_options[] = {"personal",  "owner",  "owner_of", "refers",
+                                             "generated", "placed", "pattern"};
 
 result<void> check_option_names(const json::object& options, const std::string& where) {
   auto named = options;
@@ -26,7 +27,7 @@ result<void> check_option_names(const json::object& options, const std::string& 
   const auto known =
       only_known(named,
                  {"min", "max", "doc", "nullable", "optional", "since", "example", "pattern", "refers", "generated",
-                  "owner", "owner_of", "personal", "secret", "retracted_by", "derived_from"},
+                  "placed", "owner", "owner_of", "personal", "secret", "retracted_by", "derived_from"},
                  "a field");
   return known ? known : bad_declaration(where, known.error().message);
 }
@@ -66,6 +67,8 @@ result<std::string> text_option_notes(const json::object& options, const std::st
   BV_ASSIGN(const bool personal, flag_in(options, "personal", where + "."));
   BV_ASSIGN(const bool owner, flag_in(options, "owner", where + "."));
   BV_ASSIGN(const bool generated, flag_in(options, "generated", where + "."));
+  BV_ASSIGN(const bool placed, flag_in(options, "placed", where + "."));
+  if (placed && !generated) return bad_declaration(where, "`placed` requires `generated`");
   const bool names_owner = owner || options.contains("owner_of");
   if (names_owner && !is_field_of(where, "state", 1))
     return bad_declaration(where, "`owner` and `owner_of` apply only to the top-level fields of an aggregate's state");
@@ -80,7 +83,7 @@ result<std::string> text_option_notes(const json::object& options, const std::st
   BV_ASSIGN(const auto references, reference_notes(options, where));
   BV_ASSIGN(const auto pattern, pattern_note(options, where));
   return references + pattern + (personal ? " $Bv.personal" : "") + (owner ? " $Bv.owner" : "") +
-         (generated ? " $Bv.generated" : "");
+         (generated ? " $Bv.generated" : "") + (placed ? " $Bv.placed" : "");
 }
 
 /// With the names of fields as JSON has them.

@@ -96,9 +96,13 @@ void companion_host::when_committed(std::function<void()> action) {
 
 /// Only between two commands, when the states in memory are those of the batch.
 void shard::tell_sagas(pipelined_batch& batch) {
+  // A workflow that loops within its shard must wait for the disk, or the open batch would grow without bound.
+  constexpr std::uint32_t early_records_max = 8;
+  const bool is_open = &batch == pipeline_.open();
   for (auto& touched : batch.touched) {
     auto& who = *touched.who;
     if (touched.companion_told || who.type == nullptr || !who.type->continues_at_append()) continue;
+    if (is_open && touched.records >= early_records_max) continue;
     touched.companion_told = true;
     tell_companion(who);
   }

@@ -13,7 +13,7 @@
 namespace bv::runtime {
 namespace {
 
-std::uint16_t shard(std::string_view type, const std::string& id) {
+std::uint16_t shard_number(std::string_view type, const std::string& id) {
   return shard_of(entity_key::trusted("default", type, id), 16).value;
 }
 
@@ -23,17 +23,17 @@ TEST_CASE("placement keys: entities with the same key share a shard, and keys sp
   std::set<std::uint16_t> used;
   for (int i = 0; i < 200; ++i) {
     const auto id = with_placement_key("o-1", "user-" + std::to_string(i));
-    CHECK(shard("payment", id) == shard("order", id));
-    CHECK(shard("saga", "checkout-" + id) == shard("order", id));
-    CHECK(shard("note", "other!at=ignored:" + id) == shard("order", id));
-    used.insert(shard("order", id));
+    CHECK(shard_number("payment", id) == shard_number("order", id));
+    CHECK(shard_number("saga", "checkout-" + id) == shard_number("order", id));
+    CHECK(shard_number("note", "other!at=ignored:" + id) == shard_number("order", id));
+    used.insert(shard_number("order", id));
   }
   CHECK(used.size() == 16);
 }
 
 TEST_CASE("placement keys: an ID without a key is placed by its type and ID") {
   for (const std::string id : {"o-1", "at=k", "o@at=k", "o~at=k"})
-    CHECK(shard("order", id) == hash64("order/" + id) % 16);
+    CHECK(shard_number("order", id) == hash64("order/" + id) % 16);
 }
 
 TEST_CASE("placement keys: a malformed key is rejected") {

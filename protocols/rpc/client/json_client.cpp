@@ -207,20 +207,19 @@ result<std::string> json_client::cluster() {
 std::shared_ptr<void> json_client::follow(const std::vector<std::string>& types, const std::string& after,
                                           std::function<void(const json_event&)> seen,
                                           std::function<void(const error&)> ended) {
-  return parts_->node->follow(request_for(types, after),
-                              [from = parts_->node.get(), seen = std::move(seen),
-                               ended = std::move(ended)](const result<followed_events>& told) {
-                                if (!told) {
-                                  if (ended) ended(told.error());
-                                  return;
-                                }
-                                const auto cursors = cursors_in(*told);
-                                for (std::size_t i = 0; i < cursors.size(); ++i) {
-                                  // What a later version of the node has added is not for this client.
-                                  if (const auto envelope = envelope_of(*from, told->events[i]))
-                                    seen({*envelope, cursors[i]});
-                                }
-                              });
+  return parts_->node->follow(
+      request_for(types, after),
+      [from = parts_->node, seen = std::move(seen), ended = std::move(ended)](const result<followed_events>& told) {
+        if (!told) {
+          if (ended) ended(told.error());
+          return;
+        }
+        const auto cursors = cursors_in(*told);
+        for (std::size_t i = 0; i < cursors.size(); ++i) {
+          // What a later version of the node has added is not for this client.
+          if (const auto envelope = envelope_of(*from, told->events[i])) seen({*envelope, cursors[i]});
+        }
+      });
 }
 
 }  // namespace bv::rpc

@@ -28,7 +28,8 @@ std::string_view run_of(const service_effect& effect) {
 
 bool is_call_of(const service_effect& effect, const abandoned_step& abandoned) {
   const auto step = std::string_view(effect.call_id).substr(effect.call_id.find_last_of("#:") + 1);
-  return run_of(effect) == abandoned.run && step.starts_with(std::to_string(abandoned.step) + ".");
+  const bool is_compensation = step.find('u') != std::string_view::npos;  // it is repeated under its own key
+  return !is_compensation && run_of(effect) == abandoned.run && step.starts_with(std::to_string(abandoned.step) + ".");
 }
 
 bool is_same_request(const service_effect& first, const service_effect& second) {

@@ -70,7 +70,7 @@ class Shop:
 
     def checkout_requests(self, count: int) -> list[bytes]:
         self.ordered += count
-        return [post("/api/orders", {"orderId": f"order-{cart}!at={cart}"}, f"buyer-{cart}", "Prefer: wait=20\r\n")
+        return [post("/api/orders", {"orderId": f"o-{cart}!at={cart}"}, f"buyer-{cart}", "Prefer: wait=20\r\n")
                 for cart in range(self.ordered - count, self.ordered)]
 
     def lone_counts(self) -> dict[str, float]:

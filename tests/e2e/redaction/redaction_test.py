@@ -35,7 +35,8 @@ MARKERS = {name for names in MARKERS_OF.values() for name in names}
 CHECKED_ELSEWHERE = {**dict.fromkeys(("scope", "grants", "owner", "ownerOf", "everybodys"), "access_test.py"),
                      **dict.fromkeys(("leaves", "forAnyone"), "membership_test.py"),
                      **dict.fromkeys(("deletes", "tombstone"), "upcasting_and_deletion_test.py"), "exportable": "redaction/applications_test.py"}
-NOT_ABOUT_READING = """aggregate doc example min max minLength maxLength pattern optional key instant generated drawn sealedCopyOf about ownerScope
+NOT_ABOUT_READING = """aggregate doc example min max minLength maxLength pattern optional key instant generated drawn placed
+    sealedCopyOf about ownerScope
     fingerprintOf entityId refers ifAbsent route method rejects timer signal sender version replacedBy mergeable notifies
     answers file mediaTypes""".split()
 

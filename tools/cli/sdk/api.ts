@@ -5,11 +5,6 @@
 export interface Options {
   /** The node's URL; default: the page's origin. Its host selects the tenant of anonymous callers. */
   url?: string;
-  /**
-   * The URLs of a cluster's nodes, by node name. An entity's commands and reads then go to the node that leads its shard,
-   * once a response has named that node. Everything else goes to `url`, and so does the retry of a failed attempt.
-   */
-  nodes?: Readonly<Record<string, string>>;
   /** A token or API key, which also selects the tenant. A function is called before each attempt. */
   token?: string | (() => string | Promise<string>);
   /** The user ID, in auth mode `dev`. */

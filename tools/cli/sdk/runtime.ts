@@ -13,11 +13,10 @@ export class ProblemError extends Error {
 type Fields = Record<string, unknown>;
 /** Method and path by "type/" (a state), "type/command" or "?Query"; followed by "file" if a query returns one. */
 type Routes = Readonly<Record<string, string>>;
-/** Requests with the same `target` address the same entity. */
-type Asked = { target?: string; method: string; path: string; headers?: Record<string, string>; body?: string };
+type Asked = { method: string; path: string; headers?: Record<string, string>; body?: string };
 type Outcome<Value> = { ok: true; value: Value; headers: Headers } | Problem;
 
-const pauseMsMin = 50, pauseMsMax = 2000, leadersMax = 10_000;
+const pauseMsMin = 50, pauseMsMax = 2000;
 /** Retryable statuses. After those in the second list, a command may have been applied. */
 const passing = [0, 408, 429, 502, 503, 504], undecided = [0, 500, 502, 504];
 
@@ -95,7 +94,6 @@ function must<Value>(outcome: Outcome<Value>): Value {
 export function makeClient<A, Q>(routes: Routes, parse: (text: string) => unknown, options: Options): ClientFor<A, Q> {
   const { token, user, cookie, retryForMs = 30_000, timeoutMs = 15_000, silenceMs = 45_000 } = options;
   const url = (options.url ?? "").replace(/\/+$/, "");
-  const nodes = new Map(Object.entries(options.nodes ?? {})), leaders = new Map<string | undefined, string>();
   const json = async (answer: Response) => parse(await answer.text()) as Fields;
 
   /** The route's method and path, the fields not used in the path, and whether it returns a file. */
@@ -107,27 +105,18 @@ export function makeClient<A, Q>(routes: Routes, parse: (text: string) => unknow
     return [{ method, path }, rest, !!file];
   }
 
-  /** Follows only a name that the caller has configured, so that a response cannot send the token elsewhere. */
-  function noteLeader({ target }: Asked, outcome: Outcome<unknown>): void {
-    if (!target || (!outcome.ok && !passing.includes(outcome.status) && outcome.code !== "bad_answer")) return;
-    const leader = outcome.ok && nodes.get(outcome.headers.get("Bv-Leader") ?? "");
-    leaders.delete(target);
-    if (leader) leaders.set(target, leader.replace(/\/+$/, ""));
-    if (leaders.size > leadersMax) leaders.delete(leaders.keys().next().value);
-  }
-
   /** One attempt. A wrong URL or header throws: a retry would not fix it. */
   async function attempt<Value>(asked: Asked, own: AbortController, read: (answer: Response) => Promise<Value>): Promise<Outcome<Value>> {
-    const headers = { ...asked.headers }, node = leaders.get(asked.target) ?? url;
+    const headers = { ...asked.headers };
     if (token) headers["Authorization"] = `Bearer ${typeof token === "string" ? token : await token()}`;
     if (user) headers["X-User-Id"] = user;
-    if (cookie) Object.assign(headers, { Cookie: cookie, Origin: new URL(node).origin });
+    if (cookie) Object.assign(headers, { Cookie: cookie, Origin: new URL(url).origin });
     const request = { method: asked.method, headers, body: asked.body ?? null };
-    new Request(node + asked.path, request);
+    new Request(url + asked.path, request);
     const send = options.fetch ?? fetch;
     let status = 0;
     try {
-      return await within(timeoutMs, own, send(node + asked.path, { ...request, signal: own.signal }).then(async (answer): Promise<Outcome<Value>> => {
+      return await within(timeoutMs, own, send(url + asked.path, { ...request, signal: own.signal }).then(async (answer): Promise<Outcome<Value>> => {
         status = answer.status;
         return answer.ok ? { ok: true, value: await read(answer), headers: answer.headers } : problemOf(answer);
       }));
@@ -150,7 +139,6 @@ export function makeClient<A, Q>(routes: Routes, parse: (text: string) => unknow
     const until = performance.now() + retryForMs, key = asked.headers?.["Idempotency-Key"];
     for (let failures = 0, doubt = false; ; ++failures) {
       const [own, release] = linked(how.signal), outcome = await attempt(asked, own, read).finally(release);
-      noteLeader(asked, outcome);
       if (outcome.ok) return outcome;
       const foreign = outcome.code === "bad_answer";
       doubt ||= foreign || undecided.includes(outcome.status);
@@ -168,14 +156,14 @@ export function makeClient<A, Q>(routes: Routes, parse: (text: string) => unknow
       "Content-Type": "application/json", "Idempotency-Key": how.key ?? crypto.getRandomValues(new Uint32Array(4)).join("-"),
     };
     if (how.ifVersion !== undefined) headers["If-Match"] = `"${how.ifVersion}"`;
-    const done = await call({ ...asked, target: entity, headers, body: toJson(rest) }, how, json);
+    const done = await call({ ...asked, headers, body: toJson(rest) }, how, json);
     if (!done.ok) return done;
     return { ok: true, value: done.value, location: done.headers.get("Location") ?? undefined, repeated: done.headers.has("Idempotent-Replayed") };
   }
 
   async function state(entity: string, how: ReadOptions = {}) {
     const path = entity.includes("/") ? entityPath(entity) : routed(`${entity}/`, {})[0].path;
-    const seen = await call({ target: entity, method: "GET", path: path + queryString({}, how) }, how, json);
+    const seen = await call({ method: "GET", path: path + queryString({}, how) }, how, json);
     return seen.ok ? { ok: true, value: seen.value, version: Number(seen.headers.get("ETag")?.match(/\d+/)?.[0]) } : seen;
   }
 
@@ -274,4 +262,27 @@ export function makeClient<A, Q>(routes: Routes, parse: (text: string) => unknow
   }
 
   return { ask, state, query, pages, history, follow } as unknown as ClientFor<A, Q>;
+}
+
+/**
+ * For the option `fetch`, in a cluster. It sends a request to the node that the last such request has named as the
+ * leader. `nodes` has the nodes' origins by name; no other URL is ever used. Clients of several users can share it.
+ */
+export function followLeaders(nodes: Readonly<Record<string, string>>, send: NonNullable<Options["fetch"]> = fetch): NonNullable<Options["fetch"]> {
+  const origins = new Map(Object.entries(nodes).map(([name, url]) => [name, new URL(url).origin]));
+  const leaders = new Map<string, string>(), leadersMax = 10_000;
+  return async (url, request) => {
+    const { origin, pathname, search } = new URL(new Request(url).url), headers = new Headers(request.headers);
+    // Other routes can address the caller's own entity.
+    const target = /^.*?\/api\/actors\/[^/]+\/[^/]+/.exec(pathname)?.[0] ??
+      [pathname, ...["Authorization", "X-User-Id", "Cookie"].map((name) => headers.get(name))].join();
+    const node = leaders.get(target) ?? origin;
+    leaders.delete(target); // after a failure, the retry goes to `url`
+    if (headers.has("Origin")) headers.set("Origin", node);
+    const response = await send(node + pathname + search, { ...request, headers });
+    const leader = origins.get(response.headers.get("Bv-Leader") ?? "") ?? (response.status >= 400 && response.status < 500 && node);
+    if (leader) leaders.set(target, leader);
+    if (leaders.size > leadersMax) leaders.delete(leaders.keys().next().value!);
+    return response;
+  };
 }

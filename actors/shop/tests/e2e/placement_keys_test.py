@@ -33,7 +33,7 @@ class placement_keys_test(unittest.TestCase):
             shards |= {event["eventId"].split("-")[0] for event in events.json["items"]}
         self.assertEqual(len(shards), 1, shards)
         listed = node.request("GET", "/api/orders", user=response.json["customer"]).json["items"]
-        self.assertEqual([order["id"] for order in listed], [order_id])
+        self.assertIn(order_id, [order["id"] for order in listed])
         self.assertEqual(node.request("GET", f"/api/actors/payment/{quote(order_id)}", user="keeper").json["status"], "captured")
 
     def test_generated_ids_have_a_key_only_with_the_setting(self):

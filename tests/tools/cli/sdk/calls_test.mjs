@@ -9,7 +9,7 @@ import {
   accepted, all, compiled, complaints, dropAnswer, dropRequest, eventually, hang, load, output, pass, program, put, refuse, root, say, startShop, startProxy, stocked,
 } from "./workshop.mjs";
 
-const text = output(program, "client", "ts"), { connect, ProblemError } = await load("shop", text);
+const text = output(program, "client", "ts"), { connect, followLeaders, ProblemError } = await load("shop", text);
 const node = await startShop(), proxy = await startProxy(node);
 const direct = (user) => connect({ url: node.url, user, retryForMs: 120_000 });
 const through = (user, more) => connect({ url: proxy.url, user, retryForMs: 120_000, ...more });
@@ -170,19 +170,19 @@ test("an entity's requests follow the leader hint to a configured node, and retu
   const hosts = [];
   let leader = "b", down;
   const client = connect({
-    url: "http://any", user: "hinted", nodes: { b: "http://b/", c: "http://c" },
-    async fetch(url, request) {
+    url: "http://any", user: "hinted",
+    fetch: followLeaders({ b: "http://b/", c: "http://c" }, async (url, request) => {
       const { host, pathname } = new URL(url);
       hosts.push(host);
       if (host === down) throw new TypeError("fetch failed");
       const response = await fetch(node.url + pathname, request);
       return new Response(response.body, { status: response.status, headers: [...response.headers, ["Bv-Leader", leader]] });
-    },
+    }),
   });
-  const add = async () => accepted(await client.ask("cart", "addItem", mug));
+  const add = async () => accepted(await client.ask("cart/hinted", "addItem", mug));
   await add();
   await add();
-  await client.state("cart");
+  await client.state("cart/hinted");
   await client.state("product/MUG-1");
   assert.deepEqual(hosts.splice(0), ["any", "b", "b", "any"]);
   [down, leader] = ["b", "c"];

@@ -101,7 +101,8 @@ int follow_changes(lua_State* in) {
 /// changed(actor, version, seconds): waits until it is beyond that version, and no longer than that.
 int changed(lua_State* in) {
   auto& around = environment::of(in);
-  const auto until = around.work.deadline(span_argument(in, 3));
+  // A caller's remaining time can be a rounding error, and a wait of 0 would never advance simulated time.
+  const auto until = around.work.deadline(std::max<duration>(span_argument(in, 3), std::chrono::microseconds{1}));
   return around.work.wait(
       in, around.changes->beyond(actor_at(in, 1)->key(), static_cast<std::uint64_t>(lua_tointeger(in, 2)), until));
 }

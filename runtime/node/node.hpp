@@ -123,6 +123,7 @@ struct node_options {
   duration scrub_interval = {};
   /// Of the node's clock, and must outlive the node. Null: the clock is trusted.
   clock_supervisor* supervisor = nullptr;
+  bool sagas_share_batches = true;  ///< false: a saga treats its own shard like any other (ADR 0070)
 };
 
 /// The runtime of one node over a store: its shards, followers of the log, and the way to them. Everything that is

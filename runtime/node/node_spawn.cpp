@@ -81,7 +81,7 @@ shard_actor::environment node::parts::environment_of(storage::shard_id shard) {
                                   .tracing = tracing->options().enabled ? tracing.get() : nullptr,
                                   .shards = options.shards};
   around.order = log.order();
-  around.own = &ways;
+  if (options.sagas_share_batches) around.own = &ways;
   if (mirrored) around.mirrored = &mirrored->log_of(shard);
   if (!options.cluster) return around;
   const auto& cluster = *options.cluster;

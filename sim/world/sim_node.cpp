@@ -129,6 +129,8 @@ result<void> sim_node::start() {
                                 .retention = {},
                                 .cluster = place_in_cluster(),
                                 .tracing = tracer_};
+  // A world's only shard stands for several. Nothing could otherwise come between two steps of a saga.
+  options.sagas_share_batches = what.where.shards > 1;
   options.supervisor = supervisor_.get();
   if (options.cluster) {
     options.cluster->on_expelled = [this](const error&) { is_expelled_ = true; };

@@ -193,6 +193,7 @@ def lone_list_allocations(shards: int) -> float:
     with temporary_folder() as folder, closing(Cluster(folder, shards=shards)) as cluster:
         probes = [attach_probe(node) for node in cluster.nodes.values()]
         cluster.start()
+        eventually("a list needs one request per node", lambda: min(cluster.feature_levels().values()) >= 7)
         request = b"GET /api/orders HTTP/1.1\r\nHost: 127.0.0.1\r\nX-User-Id: ann\r\n\r\n"
         counts = []
         with closing(RawClients(cluster.nodes["a"].port, 1)) as client:

@@ -144,7 +144,7 @@ std::vector<mutant_hint> shop_mutant_hints() {
       {"saga-answered-at-decision", {"lost_log_tail", "swarm"}},
       {"call-precedes-own-batch", {"placed_checkouts_crash", "placed_checkouts_failover"}},
       {"barrier-omits-own-batch", {"placed_checkouts_crash", "crash_before_fsync"}},
-      {"own-call-outlives-tenure", {"cluster_isolated_checkout", "placed_checkouts_failover"}},
+      {"own-call-outlives-tenure", {"placed_checkouts_failover", "cluster_storm"}},
       {"barrier-only-at-point-of-no-return", {"crash_before_fsync"}},
       {"cursor-before-commit", {"checkout_reuses_offsets", "lost_log_tail", "swarm"}},
       {"reaction-answered-at-append", {"lost_log_tail", "swarm"}},

@@ -54,10 +54,13 @@ class cursor {
     return 0;
   }
   bytes_view text() { return take(length()); }
-  void skip_texts() {
+  void texts(const auto& each) {
     const auto count = length();
     failed_ = failed_ || count > message_filter::list_items_max;
-    for (std::size_t i = 0; i < count && !failed_; ++i) text();
+    for (std::size_t i = 0; i < count && !failed_; ++i) each(text());
+  }
+  void skip_texts() {
+    texts([](bytes_view) {});
   }
   [[nodiscard]] bool failed() const { return failed_; }
   [[nodiscard]] bool complete() const { return !failed_ && rest_.empty(); }
@@ -120,6 +123,7 @@ result<void> message_filter::read(bytes_view data, const message_handler& each) 
     if (outcome == verdict::pass && !each(header_bytes_, payload_)) break;
     header_bytes_.clear();
     payload_.clear();
+    strings_.clear();
     if (payload_.capacity() > retained_buffer_bytes_max) payload_.shrink_to_fit();
   }
   return {};
@@ -198,6 +202,10 @@ auto message_filter::check_direct(bytes_view payload) -> result<verdict> {
   if (type_number != 0 || !types.starts_with("@<>")) return malformed("a message");
   types.remove_prefix(3);
   if (types == "+@error") return verdict::drop;
+  if (types == "+@strvec" && id.is_async()) {
+    in.texts([this](bytes_view item) { strings_.push_back(item); });
+    types = {};
+  }
   for (std::size_t count = 0; !types.empty(); ++count) {
     const auto type = types.substr(0, types.find('+', 1));
     if (count == values_max || !type.starts_with('+') || !skip_value(type.substr(1), in))

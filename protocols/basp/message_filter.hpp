@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <functional>
 #include <set>
+#include <span>
 #include <vector>
 
 #include "base/bytes.hpp"
@@ -57,6 +58,9 @@ class message_filter {
   result<void> read(bytes_view data, const message_handler& each);
   /// During a call of `each`: the header as it arrived, decoded.
   [[nodiscard]] const header& current_header() const { return header_; }
+  /// During a call of `each`: the items, if the message is only a list of strings and expects no response. They point
+  /// into the payload.
+  [[nodiscard]] std::span<const bytes_view> current_strings() const { return strings_; }
 
  private:
   enum class verdict { pass, drop };
@@ -70,6 +74,7 @@ class message_filter {
   filter_rules rules_;
   std::vector<char> header_bytes_, payload_;
   header header_;
+  std::vector<bytes_view> strings_;
   bytes peer_node_;  ///< empty before the handshake
   bool handshake_repeated_ = false;
   std::set<std::uint64_t> senders_;

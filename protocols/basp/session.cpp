@@ -143,6 +143,8 @@ bool session::stream_scribe::deliver(std::vector<char>& part) {
 
 /// A message for an actor changes nothing in the broker, so BASP can decode it without activating the broker twice.
 bool session::stream_scribe::deliver_direct(std::vector<char>& payload) {
+  if (const auto items = filter_.current_strings(); !items.empty() && listener_->take_strings(items))
+    return !detached();
   const auto& from = filter_.current_header();
   caf::io::basp::header header(operation::direct_message, from.flags, from.payload_bytes, from.message_id, from.source,
                                from.destination);

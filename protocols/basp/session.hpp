@@ -5,6 +5,7 @@
 #include <caf/intrusive_ptr.hpp>
 #include <cstddef>
 #include <set>
+#include <span>
 #include <string>
 
 #include "base/bytes.hpp"
@@ -19,6 +20,9 @@ class session_listener {
   virtual ~session_listener() = default;
   /// take_output() has bytes. Called once for all messages of a turn, except those of send().
   virtual void on_output() = 0;
+  /// A message that is only a list of strings, before CAF decodes it. If this returns false, the local actor gets it
+  /// through its mailbox. The listener must return false while earlier messages wait there.
+  virtual bool take_strings(std::span<const bytes_view> /*items*/) { return false; }
   /// The session has closed itself. Errors: those of message_filter, `basp_node_mismatch`, `basp_node_taken`,
   /// `basp_closed`, `link_overloaded`.
   virtual void on_session_failed(const error& why) = 0;

@@ -78,6 +78,7 @@ class link_actor final : public caf::io::broker, public carrier, public basp::se
   void on_ended(const error& why) override;
 
   void on_output() override { line_->wake(); }
+  bool take_strings(std::span<const bytes_view> frames) override;
   void on_session_failed(const error& why) override { reject(why); }
 
  private:
@@ -93,7 +94,7 @@ class link_actor final : public caf::io::broker, public carrier, public basp::se
   }
   void send_frames();
   void send_credit();
-  void on_frames(std::vector<std::string>& frames);
+  void on_frames(auto& frames);
   void on_credit(std::uint64_t cost);
   void on_last();
   void finish_if_drained();
@@ -153,6 +154,24 @@ std::function<void()> link_actor::on_event_loop(void (link_actor::*member)()) {
   };
 }
 
+void link_actor::on_frames(auto& frames) {
+  if (!remote_ || got_last_ || credit_->window_full()) return protocol_broken("the peer sent frames without credit");
+  std::optional<inline_turns> turns;
+  if (frames.size() <= inline_frames_max) turns.emplace();
+  for (auto& frame : frames) {
+    bytes owned(std::move(frame));
+    auto credit = credit_->lend(cost_of(owned));
+    world_->deliver(peer_, std::move(owned), std::move(credit));
+  }
+  if (turns) turns->run();
+}
+
+bool link_actor::take_strings(std::span<const bytes_view> frames) {
+  if (!mailbox().blocked()) return false;  // the actor has not handled an earlier message yet
+  on_frames(frames);
+  return true;
+}
+
 caf::behavior link_actor::make_behavior() {
   set_down_handler([this](caf::down_msg&) { quit(); });
   // A later release may add messages.
@@ -189,17 +208,6 @@ void link_actor::send_frames() {
   if (!reason_ || !box_->empty() || std::exchange(sent_last_, true)) return;
   send_to_peer(last_atom::value);
   finish_if_drained();
-}
-
-void link_actor::on_frames(std::vector<std::string>& frames) {
-  if (!remote_ || got_last_ || credit_->window_full()) return protocol_broken("the peer sent frames without credit");
-  std::optional<inline_turns> turns;
-  if (frames.size() <= inline_frames_max) turns.emplace();
-  for (auto& frame : frames) {
-    auto credit = credit_->lend(cost_of(frame));
-    world_->deliver(peer_, std::move(frame), std::move(credit));
-  }
-  if (turns) turns->run();
 }
 
 void link_actor::send_credit() { send_to_peer(credit_atom::value, std::uint64_t{credit_->collect()}); }

@@ -106,6 +106,27 @@ struct filter_fixture {
 
 }  // namespace
 
+TEST_CASE_FIXTURE(filter_fixture, "basp filter: it decodes a message that is only a list of strings, as CAF does") {
+  const auto strings_of = [&](const bytes& stream) {
+    message_filter filter(rules);
+    texts last;
+    const auto read = filter.read(client_handshake(peer) + stream, [&](auto&, auto&) {
+      last = texts(filter.current_strings().begin(), filter.current_strings().end());
+      return true;
+    });
+    return read ? last : texts{read.error().code};
+  };
+  const caf_header asynchronous{operation::direct_message, 0, 0, 0, remote_actor, local_actor};
+  const texts items{"one", "", bytes(300, 'x')};
+  const auto list = direct(caf::make_message(items), asynchronous);
+  CHECK(strings_of(list) == items);
+  CHECK(strings_of(list + list) == items);
+  CHECK(strings_of(list + heartbeat()).empty());
+  CHECK(strings_of(direct(caf::make_message(items))).empty());  // a request
+  CHECK(strings_of(direct(caf::make_message(items, true), asynchronous)).empty());
+  CHECK(strings_of(frame(asynchronous, list.substr(message_filter::header_bytes) + "x")) == texts{"basp_malformed"});
+}
+
 TEST_CASE_FIXTURE(filter_fixture, "basp filter: a connection's messages pass unchanged, however they are cut") {
   const std::vector messages{client_handshake(peer),
                              monitor(own, local_actor),

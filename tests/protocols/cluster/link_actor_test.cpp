@@ -80,15 +80,26 @@ class scripted_peer {
     send_values("@<>+@atom" + more_types, big_endian(atom, 8) + values);
   }
   void send_frames(const std::string& encoded_list) { send_values("@<>+@strvec", encoded_list); }
+  /// What `sends` sends arrives in one read.
+  void in_one_write(const std::function<void()>& sends) {
+    held_.emplace();
+    sends();
+    line_.say(*std::exchange(held_, std::nullopt));
+  }
   stranger& line() { return line_; }
 
  private:
   void send_values(const std::string& types, const std::string& values) {
-    line_.say(
-        basp_message(2, 9, server_actor_, std::string(3, '\0') + static_cast<char>(types.size()) + types + values));
+    const auto message =
+        basp_message(2, 9, server_actor_, std::string(3, '\0') + static_cast<char>(types.size()) + types + values);
+    if (held_)
+      *held_ += message;
+    else
+      line_.say(message);
   }
 
   stranger line_;
+  std::optional<std::string> held_;
   std::uint64_t server_actor_ = 0;
 };
 
@@ -217,6 +228,26 @@ TEST_CASE("link actor: a new process of a node replaces its link at once; the sa
   CHECK(a.heard.wait_note("link_superseded"));
   CHECK(a.heard.ups(5) == 2);
   CHECK(a.net->counts().links_up == 1);
+}
+
+TEST_CASE("link actor: frames do not overtake messages that wait in the actor's mailbox") {
+  test_node a("a", 1, quick());
+  const auto id = other_caf_node();
+  scripted_peer peer(a, id);
+  peer.shake_hands(id);
+  peer.in_one_write([&] {
+    peer.send(atom_of("meet"));
+    peer.send_frames("\x02\x01p\x01q");
+  });
+  REQUIRE(a.heard.wait_frames(5, 2));
+  peer.in_one_write([&] {
+    peer.send_frames("\x01\x01r");
+    peer.send(atom_of("later"));
+    peer.send_frames("\x01\x01s");
+    peer.send_frames("\x01\x01t");
+  });
+  REQUIRE(a.heard.wait_frames(5, 5));
+  CHECK(a.heard.frames(5) == std::vector<bytes>{"p", "q", "r", "s", "t"});
 }
 
 TEST_CASE("link actor: the CAF node id must be the one that the hello announced") {

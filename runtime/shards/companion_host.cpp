@@ -132,7 +132,8 @@ void shard::after_release(storage::log_index index, release_handler action) {
 /// Calls `done`, on any thread, when all that the shard has decided is committed, and on a single node all its causes.
 void shard::when_all_committed(release_handler done) {
   release_handler pass_barrier = [order = around_.order, done = std::move(done)](const result<void>& released) mutable {
-    released&& order != nullptr ? order->when_committed(std::move(done)) : done(released);
+    if (!released || order == nullptr) return done(released);
+    order->when_committed(std::move(done));
   };
   const auto last = pipeline_.last_index();
   if (is_released(last)) return pass_barrier({});

@@ -2,13 +2,21 @@
 
 #include <caf/actor_system.hpp>
 #include <caf/actor_system_config.hpp>
+#include <caf/logger.hpp>
 #include <caf/mailbox_element.hpp>
 #include <caf/policy/unprofiled.hpp>
 #include <caf/ref_counted.hpp>
 #include <caf/resumable.hpp>
-#include <caf/scheduler/coordinator.hpp>
 #include <chrono>
 #include <utility>
+
+// CAF's worker tells CAF's logger which actor runs. Nodes do not use that logger, and the cast that finds the actor costs
+// 1,300 instructions per job.
+#pragma push_macro("CAF_PUSH_AID_FROM_PTR")
+#undef CAF_PUSH_AID_FROM_PTR
+#define CAF_PUSH_AID_FROM_PTR(actor) static_cast<void>(0)
+#include <caf/scheduler/coordinator.hpp>
+#pragma pop_macro("CAF_PUSH_AID_FROM_PTR")
 
 namespace bv::runtime {
 namespace {

@@ -35,6 +35,15 @@ class benchmarks_test(unittest.TestCase):
         self.assertIn("| a read: 3 ms | 2 (carts: 100) | 1.5 |", page)
         self.assertEqual(page.split("<!--")[::2], PAGE.split("<!--")[::2])
 
+    def test_a_headline_is_the_median_with_its_range_and_no_other_row_repeats_it(self) -> None:
+        def printing(**changes):
+            return f"echo '{json.dumps({**RESULT, **changes})}'"
+        runs = " ".join(f"{run}) {printing(value=value, p50_ms=run)};;" for run, value in ((1, 900), (2, 500), (3, 700)))
+        _, page = run("--section", "Single node", cases=f"commands) echo >>runs; case $(wc -l <runs) in {runs} esac;; "
+                                                        f"hot) {printing(reference='commands')};;")
+        self.assertRegex(page, r"\| `commands` \|.*\| 700 commands/s \(500 to 900\) \|.*\| 3 / 17 \|")
+        self.assertRegex(page, r"\| `hot` \|.*\| `commands`, in the same run \| 0.345 \|")
+
     def test_one_section_is_rewritten_and_the_others_stay(self) -> None:
         for title, end in (("Chat and feed", "### Authentication"), ("Large data sets", "<!-- End")):
             status, page = run("--section", title)

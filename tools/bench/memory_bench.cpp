@@ -1,4 +1,6 @@
-// What a million carts weigh: live, and once they have left the memory.
+// The heap that a live cart needs: the difference between a node that keeps all carts and one that keeps few.
+#include <algorithm>
+#include <cmath>
 #include <cstddef>
 #include <cstdint>
 
@@ -21,8 +23,8 @@ namespace cart = commerce::cart;
 
 /// A live cart's share of the heap, from the requirement.
 constexpr double live_bytes_max = 2048;
-/// Carts that stay live in the second half of the run.
-constexpr std::uint64_t live_after = 10'000;
+/// On the second node.
+constexpr std::uint64_t passivated_per_live = 20;
 
 /// Bytes that the program holds on the heap; unlike the resident size it does not count
 /// what the allocator keeps for later.
@@ -43,34 +45,38 @@ result<void> touch(shop& in, std::uint64_t count) {
   });
 }
 
-/// Heap per cart above what the node takes with a handful of them.
-result<double> heap_per_cart(const bench_options& options, const std::string& folder, std::uint64_t live_max,
-                             std::int64_t& live) {
+struct filled_node {
+  double heap_bytes = 0;  ///< what filling it has added
+  std::int64_t live_carts = 0;
+};
+
+result<filled_node> fill(const bench_options& options, const std::string& folder, std::uint64_t live_max) {
   auto config = quiet_config(folder);
-  config.runtime.live_entities_per_shard_max = static_cast<std::uint32_t>(live_max / config.cluster.shards);
+  config.runtime.live_entities_per_shard_max =
+      static_cast<std::uint32_t>(std::max<std::uint64_t>(live_max / config.cluster.shards, 1));
   config.runtime.live_entities_bytes_max = SIZE_MAX / 2;  // only the count limits them
   BV_ASSIGN(const auto shop, shop::open(config));
   BV_TRY(shop->stock(10, 1'000'000));
-  BV_TRY(touch(*shop, filling_in_flight));
-  // What is derived waits in memory until it is written: that is the store's bound, not the carts' weight.
   const auto before = heap_bytes();
   BV_TRY(touch(*shop, options.scale));
-  live = shop->node().metrics().entities_live;
-  return (heap_bytes() - before) / static_cast<double>(options.scale);
+  BV_TRY(shop->wait_until_level());
+  return filled_node{heap_bytes() - before, shop->node().metrics().entities_live};
 }
 
 }  // namespace
 
+/// Both nodes get the same commands, so their write buffers and caches cancel out.
 result<bench_result> run_memory(const bench_options& options) {
   bench_result said{.name = "memory", .unit = "bytes/aggregate", .durability = "fsync", .seed = options.seed};
-  std::int64_t live = 0, left = 0;
-  BV_ASSIGN(said.value, heap_per_cart(options, options.folder + "/live", options.scale * 2, live));
-  BV_ASSIGN(const auto passivated, heap_per_cart(options, options.folder + "/passivated", live_after, left));
-  if (live < static_cast<std::int64_t>(options.scale))
-    return check_failed("not all carts were live when memory was measured");
-  said.checks = {std::to_string(live) + " carts were live when memory was measured",
-                 "with " + std::to_string(left) + " of them live the heap grew by " +
-                     std::to_string(static_cast<long long>(passivated)) + " bytes a cart"};
+  BV_ASSIGN(const auto all, fill(options, options.folder + "/live", options.scale * 2));
+  BV_ASSIGN(const auto few, fill(options, options.folder + "/passivated", options.scale / passivated_per_live));
+  if (all.live_carts < static_cast<std::int64_t>(options.scale) || all.live_carts <= few.live_carts)
+    return check_failed("not all carts were live when memory was measured, or --scale is too small");
+  said.value = (all.heap_bytes - few.heap_bytes) / static_cast<double>(all.live_carts - few.live_carts);
+  const auto buffers_mib = (all.heap_bytes - said.value * static_cast<double>(all.live_carts)) / (1 << 20);
+  said.checks = {std::to_string(all.live_carts) + " carts were live on one node, and " +
+                     std::to_string(few.live_carts) + " on the other",
+                 std::to_string(std::lround(buffers_mib)) + " MiB of write buffers and caches are not included"};
   if (said.value > live_bytes_max) said.checks.push_back("ABOVE the target of 2048 bytes per live cart");
   return said;
 }

@@ -46,6 +46,22 @@ fetch_conda_programs() {
   fi
 }
 
+# fetch_compose: Docker Compose, which validates deploy/compose without a container engine, in build-compose.
+fetch_compose() {
+  [ -x build-compose/bin/docker-compose ] && return 0
+  command -v micromamba >/dev/null &&
+    timeout 600 micromamba create -y -q -p "$PWD/build-compose" -c conda-forge docker-compose=5.5.1 >/dev/null && return 0
+  echo "micromamba is missing or could not install Docker Compose: the tests that need it are skipped" >&2
+}
+
+# fetch_trivy: the scanner of .ci/scan, in build-trivy.
+fetch_trivy() {
+  [ -x build-trivy/bin/trivy ] && return 0
+  command -v micromamba >/dev/null &&
+    timeout 600 micromamba create -y -q -p "$PWD/build-trivy" -c conda-forge trivy=0.70.0 >/dev/null && return 0
+  echo "micromamba is missing or could not install Trivy: nothing can be scanned" >&2
+}
+
 # fetch_seaweedfs: the S3 server for the group `conda`, in build-seaweedfs.
 fetch_seaweedfs() {
   if command -v weed >/dev/null || [ -x build-seaweedfs/bin/weed ]; then return 0; fi
@@ -111,14 +127,15 @@ unpack_promtool() {
   rm -rf "$folder"
 }
 
-# unpack_prometheus: the servers of the group `observability`, and the templates that Alertmanager needs, in build-prometheus.
+# unpack_prometheus: the servers of the group `observability`, amtool, and the templates that Alertmanager needs, in build-prometheus.
 unpack_prometheus() {
-  [ -d build-prometheus/share ] && return 0
+  [ -d build-prometheus/share ] && [ -x build-prometheus/amtool ] && return 0
   local folder
   folder=$(mktemp -d)
   if unpack_packages "$folder" prometheus prometheus-alertmanager; then
-    mkdir -p build-prometheus
-    mv "$folder"/usr/bin/prometheus{,-alertmanager} "$folder/usr/share" build-prometheus/
+    rm -rf build-prometheus
+    mkdir build-prometheus
+    mv "$folder"/usr/bin/{prometheus,prometheus-alertmanager,amtool} "$folder/usr/share" build-prometheus/
   else
     echo "Prometheus could not be fetched: the dashboards are not tested against it" >&2
   fi

@@ -1,6 +1,16 @@
 test('alerts_test', python, args: files('alerts_test.py'), suite: 'tidy', env: {'PYTHONDONTWRITEBYTECODE': '1'}, timeout: 300)
 test('slo_rules_test', find_program('/usr/bin/python3'), args: files('slo_rules_test.py'), suite: 'tidy')
-test('workflow_test', python, args: files('workflow_test.py'), suite: 'conda')
+test('workflow_test', find_program('/usr/bin/python3'), args: files('workflow_test.py'), suite: 'conda', env: {'PYTHONDONTWRITEBYTECODE': '1'},
+  timeout: 600)
+test('deploy argo_cd_test', find_program('/usr/bin/python3'), args: files('argo_cd_test.py'), suite: 'conda', env: {'PYTHONDONTWRITEBYTECODE': '1'},
+  timeout: 600)
+test('deploy alertmanager_test', find_program('/usr/bin/python3'), args: files('alertmanager_test.py'), suite: 'observability', timeout: 300,
+  env: {'PYTHONDONTWRITEBYTECODE': '1', 'PYTHONPATH': meson.project_source_root() / 'tests/observability'})
+test('deploy datasources_test', find_program('/usr/bin/python3'), args: files('datasources_test.py'), suite: ['e2e', 'answers'], env: e2e_environment,
+  depends: bv, timeout: 300)
+if has_all_apps
+  test('deploy compose_test', python, args: files('compose_test.py'), suite: 'conda', env: e2e_environment, depends: bv, timeout: 600)
+endif
 foreach name : ['helm_test.py', 'opentofu_test.py']
   test('deploy ' + name.split('.')[0], python, args: files(name), suite: 'conda', env: {'PYTHONDONTWRITEBYTECODE': '1'}, timeout: 1200)
 endforeach

@@ -23,8 +23,8 @@ def progress(done: int, total: int, elapsed_s: float) -> str:
     return f"{line}, about " + (f"{left_s / 60:.0f} min left" if left_s >= 90 else f"{left_s:.0f} s left")
 
 
-def build(folder: str, targets: list[str]) -> int:
-    ninja = ["ninja", "-C", folder, "-j", str(compile_jobs())]
+def build(folder: str, targets: list[str], jobs: int | None = None) -> int:
+    ninja = ["ninja", "-C", folder, "-j", str(jobs or compile_jobs())]
     environment = {**timed_build_environment(), "NINJA_STATUS": STEP}
     # A dry run sees nothing behind build files that have to be made anew. What fails here is told by the real run.
     subprocess.run([*ninja, "build.ninja"], env=environment, capture_output=True)

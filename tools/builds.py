@@ -92,6 +92,12 @@ BUILDS = {
     "mutants": Build(ROOT / "build-mutants", "1", options=("-Dmutants=true",)),
 }
 BUILDS["asan-runtime"] = replace(BUILDS["asan"], folder=ROOT / "build-asan-runtime", options=(*BUILDS["asan"].options, "-Dapps=[]"))
+PROFILED_WARNINGS = "-Wno-maybe-uninitialized -Wno-missing-profile -Wno-stringop-overflow -Wno-stringop-overread"  # false, in libraries
+# The two stages of tools/profiled_build.py. They share a folder, because GCC finds a profile by the object's path.
+# Functions that the training does not reach are optimized as in a release build, and not for size.
+BUILDS["profiled"] = Build(ROOT / "build-profiled", "2", f"{PROFILED_WARNINGS} -fprofile-partial-training",
+                           ("-Db_pgo=use", "-Db_lto=true"))
+TRAINING = replace(BUILDS["profiled"], cpp_args="-Wno-maybe-uninitialized -fprofile-update=atomic", options=("-Db_pgo=generate", "-Db_lto=false"))
 
 
 def build_environment(tree: Path) -> dict[str, str]:
@@ -116,10 +122,10 @@ def unit_times(folder: Path) -> dict[str, float]:
     return {output.partition(".p/")[0]: seconds for output, seconds in cpu_times(log.read_text() if log.exists() else "").items()}
 
 
-def compile_jobs(cores: int | None = None) -> int:
+def compile_jobs(cores: int | None = None, memory_per_job: float = MEMORY_PER_JOB) -> int:
     """One for each core, as far as the memory allows."""
     memory = os.sysconf("SC_PAGE_SIZE") * os.sysconf("SC_PHYS_PAGES")
-    return max(1, min(cores or len(os.sched_getaffinity(0)), int(memory / MEMORY_PER_JOB)))
+    return max(1, min(cores or len(os.sched_getaffinity(0)), int(memory / memory_per_job)))
 
 
 def main() -> int:

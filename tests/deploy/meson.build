@@ -17,6 +17,9 @@ endforeach
 
 test('deploy service_test', python, args: files('service_test.py'), suite: 'e2e', env: e2e_environment, depends: bv, timeout: 300)
 test('deploy machines_test', python, args: files('machines_test.py'), suite: ['e2e', 'answers'], env: e2e_environment, depends: [bv, bv_earlier], timeout: 900)
+if has_all_apps
+  test('deploy profiled_build_test', python, args: files('profiled_build_test.py'), suite: ['e2e', 'answers'], env: e2e_environment, depends: bv, timeout: 300)
+endif
 # Debian's Python has Debian's libraries, whichever comes first in PATH.
 test('deploy kubernetes_test', find_program('/usr/bin/python3'), args: files('kubernetes_test.py'), suite: ['e2e', 'answers'], env: e2e_environment, depends: bv,
   timeout: 300)

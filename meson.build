@@ -52,6 +52,11 @@ toml_dep = dependency('tomlplusplus')
 cli11_dep = dependency('CLI11')
 xxhash_dep = dependency('libxxhash')
 raft_dep = dependency('raft')
+# The adapters correct the defects of exactly these versions (runtime/replication/libraft).
+if raft_dep.version() not in ['0.15.0', '0.22.1']
+  error('libraft ' + raft_dep.version() + ' is not supported. Use 0.15.0 (Debian 12) or 0.22.1 (Debian 13)')
+endif
+raft_has_steps = raft_dep.version() == '0.22.1'
 re2_dep = dependency('re2')
 icu_dep = [dependency('icu-uc'), dependency('icu-i18n')]
 prometheus_dep = dependency('prometheus-cpp-core')

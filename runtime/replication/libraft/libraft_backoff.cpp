@@ -4,11 +4,8 @@
 // term, so a partition does not lengthen its timeout.
 #include <algorithm>
 
+#include "runtime/replication/libraft/libraft_api.hpp"
 #include "runtime/replication/libraft/libraft_consensus.hpp"
-
-extern "C" {
-#include <raft.h>
-}
 
 namespace bv::replication {
 namespace {

@@ -1,47 +1,11 @@
 #include "runtime/replication/libraft/libraft_convert.hpp"
 
-#include <cstring>
-
 #include "base/assert.hpp"
 #include "base/overloaded.hpp"
-#include "storage/coding.hpp"
-
-extern "C" {
-#include <raft.h>
-}
+#include "runtime/replication/libraft/libraft_api.hpp"
 
 namespace bv::replication {
 namespace {
-
-// libraft frees and copies buffers without looking at their size: an empty one would be a null pointer to it.
-constexpr std::size_t empty_payload_size = 8;
-constexpr std::uint8_t configuration_format = 1;
-
-void* allocate(std::size_t size) {
-  auto* const memory = raft_malloc(size);
-  BV_ASSERT(memory, "out of memory");
-  return memory;
-}
-
-/// libraft gives all entries of a message back in one piece, so they must be one.
-void fill_entries(std::span<const entry_label> from, raft_append_entries& to) {
-  to.n_entries = static_cast<unsigned>(from.size());
-  to.entries = nullptr;
-  if (from.empty()) return;
-  std::vector<raft_buffer> payloads;
-  std::size_t size = 0;
-  for (const auto& label : from) size += payloads.emplace_back(payload_of(label)).len;
-  auto* const entries = static_cast<raft_entry*>(allocate(from.size() * sizeof(raft_entry)));
-  auto* const all = static_cast<char*>(allocate(size));
-  std::size_t at = 0;
-  for (std::size_t i = 0; i < from.size(); ++i) {
-    std::memcpy(all + at, payloads[i].base, payloads[i].len);
-    entries[i] = {from[i].term.value, type_of(from[i].kind), {all + at, payloads[i].len}, all};
-    at += payloads[i].len;
-    raft_free(payloads[i].base);
-  }
-  to.entries = entries;
-}
 
 error refused(int code, std::string_view what) {
   switch (code) {
@@ -61,6 +25,17 @@ error refused(int code, std::string_view what) {
   }
 }
 
+#ifdef RAFT_VERSION_NUMBER
+bool is_pre_vote(const raft_request_vote_result& of) { return of.pre_vote; }
+void set_pre_vote(raft_request_vote_result& of, bool pre_vote) {
+  of.version = 2;  // libraft ignores the flag in earlier versions of the message
+  of.pre_vote = pre_vote;
+}
+#else
+bool is_pre_vote(const raft_request_vote_result& of) { return of.pre_vote == raft_tribool_true; }
+void set_pre_vote(raft_request_vote_result& of, bool pre_vote) { of.pre_vote = TO_RAFT_TRIBOOL(pre_vote); }
+#endif
+
 }  // namespace
 
 result<void> outcome_of(int code, std::string_view what) {
@@ -68,38 +43,29 @@ result<void> outcome_of(int code, std::string_view what) {
   return failure(refused(code, what));
 }
 
-unsigned short type_of(entry_kind kind) {
-  switch (kind) {
-    case entry_kind::barrier: return RAFT_BARRIER;
-    case entry_kind::configuration: return RAFT_CHANGE;
-    case entry_kind::batch: break;
-  }
-  return RAFT_COMMAND;
-}
-
 std::string address_of(server_id who) { return std::to_string(who.value); }
 
 std::optional<body> to_body(const raft_message& from, std::size_t& entries) {
   entries = 0;
   switch (from.type) {
-    case RAFT_IO_REQUEST_VOTE: {
+    case RAFT_REQUEST_VOTE: {
       const auto& m = from.request_vote;
       return vote_request{m.term, m.candidate_id, m.last_log_index, m.last_log_term, m.disrupt_leader, m.pre_vote};
     }
-    case RAFT_IO_REQUEST_VOTE_RESULT: {
+    case RAFT_REQUEST_VOTE_RESULT: {
       const auto& m = from.request_vote_result;
-      return vote_answer{m.term, m.vote_granted, m.pre_vote == raft_tribool_true};
+      return vote_answer{m.term, m.vote_granted, is_pre_vote(m)};
     }
-    case RAFT_IO_APPEND_ENTRIES: {
+    case RAFT_APPEND_ENTRIES: {
       const auto& m = from.append_entries;
       entries = m.n_entries;
       return append_request{m.term, m.prev_log_index, m.prev_log_term, m.leader_commit, {}};
     }
-    case RAFT_IO_APPEND_ENTRIES_RESULT: {
+    case RAFT_APPEND_ENTRIES_RESULT: {
       const auto& m = from.append_entries_result;
       return append_answer{m.term, m.rejected, m.last_log_index};
     }
-    case RAFT_IO_TIMEOUT_NOW: {
+    case RAFT_TIMEOUT_NOW: {
       const auto& m = from.timeout_now;
       return take_over{m.term, m.last_log_index, m.last_log_term};
     }
@@ -107,36 +73,44 @@ std::optional<body> to_body(const raft_message& from, std::size_t& entries) {
   }
 }
 
-void to_libraft(server_id sender, const std::string& address, const body& from, std::span<const entry_label> entries,
-                raft_message& to) {
-  to = {};
+raft_message to_libraft(server_id sender, const std::string& address, const body& from) {
+  raft_message to{};
   to.server_id = sender.value;
   to.server_address = address.c_str();
   std::visit(overloaded{
                  [&](const vote_request& m) {
-                   to.type = RAFT_IO_REQUEST_VOTE;
-                   to.request_vote = {m.term, m.candidate, m.last_index, m.last_term, m.disrupt_leader, m.pre_vote};
+                   to.type = RAFT_REQUEST_VOTE;
+                   to.request_vote = {.term = m.term,
+                                      .candidate_id = m.candidate,
+                                      .last_log_index = m.last_index,
+                                      .last_log_term = m.last_term,
+                                      .disrupt_leader = m.disrupt_leader,
+                                      .pre_vote = m.pre_vote};
                  },
                  [&](const vote_answer& m) {
-                   to.type = RAFT_IO_REQUEST_VOTE_RESULT;
-                   to.request_vote_result = {m.term, m.granted, TO_RAFT_TRIBOOL(m.pre_vote)};
+                   to.type = RAFT_REQUEST_VOTE_RESULT;
+                   to.request_vote_result = {.term = m.term, .vote_granted = m.granted};
+                   set_pre_vote(to.request_vote_result, m.pre_vote);
                  },
                  [&](const append_request& m) {
-                   to.type = RAFT_IO_APPEND_ENTRIES;
-                   to.append_entries = {m.term, m.previous_index, m.previous_term, m.committed, nullptr, 0};
-                   fill_entries(entries, to.append_entries);
+                   to.type = RAFT_APPEND_ENTRIES;
+                   to.append_entries = {.term = m.term,
+                                        .prev_log_index = m.previous_index,
+                                        .prev_log_term = m.previous_term,
+                                        .leader_commit = m.committed};
                  },
                  [&](const append_answer& m) {
-                   to.type = RAFT_IO_APPEND_ENTRIES_RESULT;
-                   to.append_entries_result = {m.term, m.rejected, m.last_index};
+                   to.type = RAFT_APPEND_ENTRIES_RESULT;
+                   to.append_entries_result = {.term = m.term, .rejected = m.rejected, .last_log_index = m.last_index};
                  },
                  [&](const take_over& m) {
-                   to.type = RAFT_IO_TIMEOUT_NOW;
-                   to.timeout_now = {m.term, m.last_index, m.last_term};
+                   to.type = RAFT_TIMEOUT_NOW;
+                   to.timeout_now = {.term = m.term, .last_log_index = m.last_index, .last_log_term = m.last_term};
                  },
                  [](const auto&) { BV_ASSERT(false, "a message that is not Raft's was given to libraft"); },
              },
              from);
+  return to;
 }
 
 configuration to_configuration(const raft_configuration& from) {
@@ -155,38 +129,13 @@ void to_libraft(const configuration& from, raft_configuration& to) {
   }
 }
 
-raft_buffer payload_of(const entry_label& of) {
+raft_buffer encoding_of(const configuration& members) {
+  raft_configuration converted;
+  to_libraft(members, converted);
   raft_buffer made{};
-  if (of.kind == entry_kind::configuration) {
-    raft_configuration members;
-    to_libraft(of.members, members);
-    const auto outcome = raft_configuration_encode(&members, &made);
-    raft_configuration_close(&members);
-    BV_ASSERT(outcome == 0, "out of memory");
-    return made;
-  }
-  made = {allocate(empty_payload_size), empty_payload_size};
-  std::memset(made.base, 0, made.len);
-  return made;
-}
-
-entry_label label_of(const raft_entry& from) {
-  entry_label made{.term = storage::term_number{from.term}, .members = {}};
-  if (from.type == RAFT_BARRIER) made.kind = entry_kind::barrier;
-  if (from.type != RAFT_CHANGE) return made;
-  // libraft's encoding: format u8, count u64, then for each server {id u64, address with its zero, role u8}, padded.
-  made.kind = entry_kind::configuration;
-  storage::decoder in(bytes_view(static_cast<const char*>(from.buf.base), from.buf.len));
-  const auto format = in.fixed<std::uint8_t>();
-  const auto count = in.fixed<std::uint64_t>();
-  for (std::uint64_t i = 0; i < count && in.ok; ++i) {
-    const auto id = in.fixed<std::uint64_t>();
-    const auto end = in.rest.find('\0');
-    if (end == bytes_view::npos) in.ok = false;
-    if (in.ok) in.rest.remove_prefix(end + 1);
-    made.members.servers.push_back({id, static_cast<server_role>(in.fixed<std::uint8_t>())});
-  }
-  BV_ASSERT(in.ok && format == configuration_format, "libraft encodes configurations in another way than it did");
+  const auto outcome = raft_configuration_encode(&converted, &made);
+  raft_configuration_close(&converted);
+  BV_ASSERT(outcome == 0, "out of memory");
   return made;
 }
 

@@ -1,14 +1,12 @@
 #pragma once
 
 #include <cstddef>
-#include <span>
 #include <string>
 
 #include "runtime/replication/consensus.hpp"
 
 struct raft_buffer;
 struct raft_configuration;
-struct raft_entry;
 struct raft_message;
 
 /// Between libraft's structs and our values. Whatever is filled
@@ -23,18 +21,11 @@ std::string address_of(server_id who);
 
 /// Null for InstallSnapshot, which we never send.
 std::optional<body> to_body(const raft_message& from, std::size_t& entries);
-/// `address` must live until libraft has taken the message.
-void to_libraft(server_id sender, const std::string& address, const body& from, std::span<const entry_label> entries,
-                raft_message& to);
+/// Without the entries of an append request. `address` must live until libraft has taken the message.
+raft_message to_libraft(server_id sender, const std::string& address, const body& from);
 
 configuration to_configuration(const raft_configuration& from);
 void to_libraft(const configuration& from, raft_configuration& to);
-
-/// What libraft keeps of an entry: for a configuration its bytes, for others eight bytes of nothing.
-raft_buffer payload_of(const entry_label& of);
-/// libraft's number for it.
-unsigned short type_of(entry_kind kind);
-/// The label of an entry that libraft made or was given.
-entry_label label_of(const raft_entry& from);
+raft_buffer encoding_of(const configuration& members);
 
 }  // namespace bv::replication

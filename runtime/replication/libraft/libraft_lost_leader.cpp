@@ -5,11 +5,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "runtime/replication/libraft/libraft_api.hpp"
 #include "runtime/replication/libraft/libraft_consensus.hpp"
-
-extern "C" {
-#include <raft.h>
-}
 
 namespace bv::replication {
 

@@ -10,7 +10,10 @@ namespace {
 
 using namespace std::chrono_literals;
 
-cluster_conditions idle_group(std::uint64_t seed) { return {.seed = seed, .group = quick_group(), .may_rest = true}; }
+/// Messages keep their order, as on a node's links: a heartbeat that arrives after the request to rest ends the rest.
+cluster_conditions idle_group(std::uint64_t seed) {
+  return {.seed = seed, .group = quick_group(), .links = {.delay = {1ms, 1ms}}, .may_rest = true};
+}
 
 bool all_rest(const cluster& world) {
   return std::ranges::all_of(world.servers, [](const auto& one) { return !one->up() || one->group->rests(); });

@@ -2,17 +2,17 @@
 
 #include <doctest/doctest.h>
 
-extern "C" {
-#include <raft.h>
-}
+#include "runtime/replication/libraft/libraft_api.hpp"
+#ifndef RAFT_VERSION_NUMBER
+#include "runtime/replication/libraft/callbacks/callback_entries.hpp"
+#endif
 
 namespace bv::replication {
 namespace {
 
 body there_and_back(const body& what) {
-  raft_message message;
   const std::string address = "5";
-  to_libraft(server_id{5}, address, what, {}, message);
+  const auto message = to_libraft(server_id{5}, address, what);
   CHECK(message.server_id == 5);
   std::size_t entries = 7;
   const auto back = to_body(message, entries);
@@ -29,7 +29,7 @@ TEST_CASE("libraft: messages come back as they went") {
         body(append_answer{6, 2, 11}), body(take_over{7, 20, 6})})
     CHECK(there_and_back(what) == what);
   raft_message snapshot{};
-  snapshot.type = RAFT_IO_INSTALL_SNAPSHOT;
+  snapshot.type = RAFT_INSTALL_SNAPSHOT;
   std::size_t entries = 0;
   CHECK_FALSE(to_body(snapshot, entries));
 }
@@ -40,6 +40,7 @@ TEST_CASE("libraft: labels and configurations come back as they went") {
   to_libraft(members, theirs);
   CHECK(to_configuration(theirs) == members);
   raft_configuration_close(&theirs);
+#ifndef RAFT_VERSION_NUMBER
   for (const auto kind : {entry_kind::batch, entry_kind::barrier, entry_kind::configuration}) {
     const entry_label label{storage::term_number{9}, kind,
                             kind == entry_kind::configuration ? members : configuration{}};
@@ -50,6 +51,7 @@ TEST_CASE("libraft: labels and configurations come back as they went") {
     CHECK(back.members == label.members);
     raft_free(theirs_too.buf.base);
   }
+#endif
 }
 
 TEST_CASE("libraft: its codes become errors of ours") {

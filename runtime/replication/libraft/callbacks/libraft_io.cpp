@@ -7,12 +7,10 @@
 
 #include "base/assert.hpp"
 #include "base/mutation.hpp"
-#include "runtime/replication/libraft/libraft_consensus.hpp"
+#include "runtime/replication/libraft/callbacks/callback_consensus.hpp"
+#include "runtime/replication/libraft/callbacks/callback_entries.hpp"
+#include "runtime/replication/libraft/libraft_api.hpp"
 #include "runtime/replication/libraft/libraft_convert.hpp"
-
-extern "C" {
-#include <raft.h>
-}
 
 namespace bv::replication {
 namespace {
@@ -29,10 +27,10 @@ T* allocate(std::size_t count = 1) {
 
 }  // namespace
 
-void libraft_consensus::bind_io() {
+void callback_consensus::bind_io() {
   io_->version = 1;
   io_->impl = this;
-  static const auto of = [](raft_io* io) -> libraft_consensus& { return *static_cast<libraft_consensus*>(io->impl); };
+  static const auto of = [](raft_io* io) -> callback_consensus& { return *static_cast<callback_consensus*>(io->impl); };
   io_->init = [](raft_io*, raft_id, const char*) { return 0; };
   io_->close = [](raft_io* io, raft_io_close_cb done) {
     auto& us = of(io);
@@ -53,16 +51,11 @@ void libraft_consensus::bind_io() {
     return 0;
   };
   io_->set_term = [](raft_io* io, raft_term term) {
-    of(io).hard_ = {term_number{term}, 0};
-    of(io).back_off();
-    if (!mutated("term-not-durable")) of(io).world_.save(of(io).hard_);
+    of(io).save({term_number{term}, 0});
     return 0;
   };
   io_->set_vote = [](raft_io* io, raft_id who) {
-    auto& us = of(io);
-    us.hard_.vote = who;
-    if (who == us.self_.value) us.campaign_term_ = us.hard_.term.value;
-    if (!mutated("vote-not-durable")) us.world_.save(us.hard_);
+    of(io).save({of(io).hard_.term, who});
     return 0;
   };
   io_->send = [](raft_io* io, raft_io_send* request, const raft_message* what, raft_io_send_cb done) {
@@ -96,7 +89,7 @@ void libraft_consensus::bind_io() {
   };
 }
 
-void libraft_consensus::bind_fsm() {
+void callback_consensus::bind_fsm() {
   fsm_->version = 1;
   fsm_->apply = [](raft_fsm*, const raft_buffer*, void** outcome) {
     *outcome = nullptr;
@@ -113,8 +106,8 @@ void libraft_consensus::bind_fsm() {
   };
 }
 
-int libraft_consensus::load(raft_term* term, raft_id* vote, raft_snapshot** snapshot, raft_index* first,
-                            raft_entry** entries, std::size_t* count) {
+int callback_consensus::load(raft_term* term, raft_id* vote, raft_snapshot** snapshot, raft_index* first,
+                             raft_entry** entries, std::size_t* count) {
   *term = hard_.term.value;
   *vote = hard_.vote;
   *snapshot = nullptr;
@@ -139,7 +132,7 @@ int libraft_consensus::load(raft_term* term, raft_id* vote, raft_snapshot** snap
   return 0;
 }
 
-int libraft_consensus::send(raft_io_send* request, const raft_message& what, raft_io_send_cb done) {
+int callback_consensus::send(raft_io_send* request, const raft_message& what, raft_io_send_cb done) {
   if (done) deferred_.push_back([=] { done(request, 0); });
   const server_id to{what.server_id};
   if (to.value == 0) return 0;
@@ -155,12 +148,12 @@ int libraft_consensus::send(raft_io_send* request, const raft_message& what, raf
       answer->last_index = std::min(answer->last_index, answer->term == verified_term_ ? verified_ : 0);
     answer->last_index = std::min<std::uint64_t>(answer->last_index, raft_->last_stored);
   }
-  world_.send(to, std::move(*message), entries);
+  send_to(to, std::move(*message), entries);
   return 0;
 }
 
-int libraft_consensus::append(raft_io_append* request, const raft_entry* entries, unsigned count,
-                              raft_io_append_cb done) {
+int callback_consensus::append(raft_io_append* request, const raft_entry* entries, unsigned count,
+                               raft_io_append_cb done) {
   const bool leads = raft_->state == RAFT_LEADER;
   if (!leads && offered_ > 0) verified_ = std::max(verified_, offered_);
   const auto first = appended_.next();
@@ -178,7 +171,7 @@ int libraft_consensus::append(raft_io_append* request, const raft_entry* entries
   return 0;
 }
 
-int libraft_consensus::truncate(raft_index from) {
+int callback_consensus::truncate(raft_index from) {
   appended_ = log_index{from - 1};
   configurations_.erase(configurations_.lower_bound(log_index{from}), configurations_.end());
   world_.truncate(log_index{from});

@@ -1,15 +1,12 @@
-// Who belongs to the group, and changes of that. Of the traps that libraft_consensus.cpp numbers: 5 and 6.
+// Who belongs to the group, and changes of that. It handles defects 5 and 6.
 #include <algorithm>
 #include <functional>
 #include <iterator>
 #include <span>
 
-#include "runtime/replication/libraft/libraft_consensus.hpp"
+#include "runtime/replication/libraft/callbacks/callback_consensus.hpp"
+#include "runtime/replication/libraft/libraft_api.hpp"
 #include "runtime/replication/libraft/libraft_convert.hpp"
-
-extern "C" {
-#include <raft.h>
-}
 
 namespace bv::replication {
 namespace {
@@ -17,21 +14,16 @@ namespace {
 using storage::log_index;
 
 void change_done(raft_change* request, int code) {
-  static_cast<libraft_consensus*>(request->data)->on_changed(outcome_of(code, "a membership change"));
+  static_cast<callback_consensus*>(request->data)->on_changed(outcome_of(code, "a membership change"));
 }
 
 }  // namespace
 
-bool libraft_consensus::configuration_unwritten() const {
+bool callback_consensus::configuration_unwritten() const {
   return std::ranges::any_of(appends_, [](const auto& one) { return one.has_configuration && !one.by_leader; });
 }
 
-void libraft_consensus::set_members(const configuration& members) {
-  raft_configuration_close(&raft_->configuration);
-  to_libraft(members, raft_->configuration);
-}
-
-void libraft_consensus::roll_back_configuration(const append_request& what, std::span<const entry_label> entries) {
+void callback_consensus::roll_back_configuration(const append_request& what, std::span<const entry_label> entries) {
   if (raft_->configuration_uncommitted_index == 0) return;
   if (what.previous_index > 0 && term_at(what.previous_index).value != what.previous_term) return;
   auto index = what.previous_index + 1;
@@ -47,36 +39,28 @@ void libraft_consensus::roll_back_configuration(const append_request& what, std:
   raft_->configuration_uncommitted_index = at.value > raft_->configuration_index ? at.value : 0;
 }
 
-result<void> libraft_consensus::change(std::string_view what, const std::function<int(raft_change*)>& ask) {
+result<void> callback_consensus::change(std::string_view what, const std::function<int(raft_change*)>& ask) {
   change_->data = this;
   const auto outcome = ask(change_.get());
   settle();
   return outcome_of(outcome, what);
 }
 
-result<void> libraft_consensus::add(server_id who) {
+result<void> callback_consensus::add(server_id who) {
   return change("a new server", [&](raft_change* request) {
     return raft_add(raft_.get(), request, who.value, address_of(who).c_str(), change_done);
   });
 }
 
-result<void> libraft_consensus::assign(server_id who, server_role role) {
+result<void> callback_consensus::assign(server_id who, server_role role) {
   return change("a change of role", [&](raft_change* request) {
     return raft_assign(raft_.get(), request, who.value, static_cast<int>(role), change_done);
   });
 }
 
-result<void> libraft_consensus::remove(server_id who) {
+result<void> callback_consensus::remove(server_id who) {
   return change("a removal",
                 [&](raft_change* request) { return raft_remove(raft_.get(), request, who.value, change_done); });
 }
-
-bool libraft_consensus::has_vote() const {
-  const std::span servers(raft_->configuration.servers, raft_->configuration.n);
-  return std::ranges::any_of(servers,
-                             [this](const auto& one) { return one.id == self_.value && one.role == RAFT_VOTER; });
-}
-
-configuration libraft_consensus::members() const { return to_configuration(raft_->configuration); }
 
 }  // namespace bv::replication

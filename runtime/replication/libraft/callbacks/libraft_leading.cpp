@@ -1,5 +1,5 @@
 // What a leader does: the barrier that opens its term, how far the followers have come, and handing the lead over.
-// Of the traps that libraft_consensus.cpp numbers: 1, 2 and 4.
+// It handles defects 1, 2 and 4.
 #include <algorithm>
 #include <functional>
 #include <limits>
@@ -7,41 +7,31 @@
 
 #include "base/assert.hpp"
 #include "base/mutation.hpp"
-#include "runtime/replication/libraft/libraft_consensus.hpp"
+#include "runtime/replication/libraft/callbacks/callback_consensus.hpp"
+#include "runtime/replication/libraft/libraft_api.hpp"
 #include "runtime/replication/libraft/libraft_convert.hpp"
-
-extern "C" {
-#include <raft.h>
-}
 
 namespace bv::replication {
 namespace {
 
 using storage::log_index;
-using storage::term_number;
 
 }  // namespace
 
-bool libraft_consensus::barrier_stored() const {
+bool callback_consensus::barrier_stored() const {
   return raft_->last_stored >= barrier_.value || mutated("prior-term-committed-by-counting");
 }
 
-void libraft_consensus::lead() {
+void callback_consensus::lead() {
   early_answers_.clear();
-  if (campaign_term_ != raft_->current_term) {
-    hard_ = {term_number{raft_->current_term + 1}, self_.value};
-    campaign_term_ = hard_.term.value;
-    world_.save(hard_);
-    raft_->current_term = hard_.term.value;
-    raft_->voted_for = hard_.vote;
-  }
+  begin_term_if_unelected();
   barrier_term_ = raft_->current_term;
   barrier_ = log_index{last_index() + 1};
   const auto outcome = raft_barrier(raft_.get(), barrier_request_.get(), nullptr);
   BV_ASSERT(outcome == 0, "a leader may append a barrier");
 }
 
-log_index libraft_consensus::quorum_match() const {
+log_index callback_consensus::quorum_match() const {
   std::vector<std::uint64_t> matches;
   std::size_t voters = 0, ours = 0;
   for (unsigned i = 0; i < raft_->configuration.n; ++i) {
@@ -58,7 +48,7 @@ log_index libraft_consensus::quorum_match() const {
   return log_index{matches.at(needed - 1)};
 }
 
-result<void> libraft_consensus::transfer(server_id to) {
+result<void> callback_consensus::transfer(server_id to) {
   *transfer_ = {};
   const auto outcome = raft_->state == RAFT_LEADER && raft_->transfer
                            ? RAFT_CANTCHANGE
@@ -67,7 +57,7 @@ result<void> libraft_consensus::transfer(server_id to) {
   return outcome_of(outcome, "a transfer");
 }
 
-std::optional<follower_view> libraft_consensus::follower(server_id who) const {
+std::optional<follower_view> callback_consensus::follower(server_id who) const {
   if (raft_->state != RAFT_LEADER) return std::nullopt;
   for (unsigned i = 0; i < raft_->configuration.n; ++i) {
     if (raft_->configuration.servers[i].id != who.value) continue;

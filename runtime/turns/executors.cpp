@@ -29,10 +29,6 @@ constexpr duration watch_interval = std::chrono::milliseconds{2};
 /// The watcher goes to sleep for good when no job has relied on it for this long.
 constexpr duration watch_for = std::chrono::milliseconds{10};
 
-duration monotonic_now() {
-  return std::chrono::steady_clock::now().time_since_epoch();  // tidy-allow: clock: decides only who runs next
-}
-
 class deferred_mail final : public caf::resumable, public caf::ref_counted {
  public:
   deferred_mail(caf::actor receiver, caf::message content)
@@ -84,6 +80,10 @@ struct executor_policy : caf::policy::unprofiled {
 using executor_coordinator = caf::scheduler::coordinator<executor_policy>;
 
 }  // namespace
+
+duration monotonic_now() {
+  return std::chrono::steady_clock::now().time_since_epoch();  // tidy-allow: clock: decides only who runs next
+}
 
 void executors::install(caf::actor_system_config& config) { config.load<executor_coordinator>(); }
 

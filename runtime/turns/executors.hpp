@@ -22,6 +22,9 @@
 
 namespace bv::runtime {
 
+/// Real time, for scheduling only. The simulator runs one message per turn, and never reads it.
+duration monotonic_now();
+
 /// Threads: any.
 class executors {
  public:

@@ -1,5 +1,6 @@
 #include "runtime/turns/inline_actor.hpp"
 
+#include <algorithm>
 #include <caf/actor_system.hpp>
 #include <caf/execution_unit.hpp>
 #include <caf/scheduler/abstract_coordinator.hpp>
@@ -7,8 +8,16 @@
 #include <utility>
 
 #include "base/threads/inline_turns.hpp"
+#include "runtime/turns/executors.hpp"
 
 namespace bv::runtime {
+namespace {
+
+/// After this time, an actor with slow handlers lets the waiting actors run.
+constexpr duration turn_duration_max = std::chrono::milliseconds{5};
+constexpr std::size_t messages_between_checks_max = 8;
+
+}  // namespace
 
 /// Gets the actor's turn if an enqueue finds the actor idle.
 class inline_actor::deferring_unit final : public caf::execution_unit {
@@ -34,7 +43,14 @@ caf::resumable::resume_result inline_actor::resume(caf::execution_unit* on, std:
     observe_earlier_turns();
     before_blocking_turn();
   }
-  return mailed_actor::resume(on, messages_max);
+  if (messages_max == 1) return mailed_actor::resume(on, 1);
+  const auto yield_at = monotonic_now() + turn_duration_max;
+  for (std::size_t count = 1;; count = std::min({2 * count, messages_between_checks_max, messages_max})) {
+    // After any other outcome the actor may be another thread's, or gone.
+    if (const auto outcome = mailed_actor::resume(on, count); outcome != resume_later) return outcome;
+    messages_max -= count;
+    if (messages_max == 0 || monotonic_now() >= yield_at) return resume_later;
+  }
 }
 
 bool inline_actor::next_is_brief() {

@@ -3,7 +3,9 @@
 #include <doctest/doctest.h>
 
 #include <atomic>
+#include <caf/actor_system.hpp>
 #include <caf/resumable.hpp>
+#include <caf/send.hpp>
 #include <chrono>
 #include <functional>
 #include <future>
@@ -11,6 +13,7 @@
 #include <utility>
 
 #include "runtime/node/node.hpp"
+#include "runtime/turns/inline_actor.hpp"
 
 namespace bv::runtime {
 namespace {
@@ -52,6 +55,34 @@ TEST_CASE("executors: a job that hangs does not stall the jobs that it has submi
       });
       REQUIRE(outcome->get_future().get());
     }
+}
+
+TEST_CASE("executors: an actor with many slow messages lets other jobs run between them") {
+  class slow_actor final : public inline_actor {
+   public:
+    slow_actor(caf::actor_config& config, std::atomic<int>& handled) : inline_actor(config), handled_(handled) {}
+    caf::behavior make_behavior() override {
+      return {[this](int) {
+        for (const auto end = monotonic_now() + std::chrono::milliseconds{6}; monotonic_now() < end;) {
+        }
+        ++handled_;
+      }};
+    }
+
+   private:
+    bool is_brief(const caf::type_erased_tuple& /*mail*/) override { return false; }
+    std::atomic<int>& handled_;
+  };
+  std::atomic<int> handled{0};
+  std::promise<int> handled_before;
+  scheduler threads(1);
+  auto& pool = *executors::of(threads.system());
+  submit(pool, job_class::foreground, [&] {
+    const auto slow = threads.system().spawn<slow_actor>(handled);
+    for (int i = 0; i < 10; ++i) caf::anon_send(slow, i);
+    submit(pool, job_class::foreground, [&] { handled_before.set_value(handled); });
+  });
+  CHECK(handled_before.get_future().get() == 1);
 }
 
 TEST_CASE("executors: as many jobs as there are threads can hang at once") {

@@ -37,7 +37,7 @@ struct exchange_of_command {
 using shared_exchange = std::shared_ptr<exchange_of_command>;
 
 response accepted(const exchange_of_command& about, const runtime::receipt& receipt, response answer) {
-  add_leader_hint(answer, about.entities, about.entity);
+  add_leader_hint(answer, about.answer.who(), about.entities, about.entity);
   answer.etag = http::version_tag(receipt.version);
   answer.add("Cache-Control", "no-store");
   if (!receipt.location.empty()) answer.add("Location", receipt.location);

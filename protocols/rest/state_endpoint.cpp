@@ -71,7 +71,7 @@ void serve_state(const environment& around, const schema::aggregate_contract& co
       auto body = schema::to_json(contract->state(), seen->state, times);
       if (!body) return answer.problem_of(body.error());
       auto found = http::json_response(200, *std::move(body));
-      add_leader_hint(found, *entities, entity);
+      add_leader_hint(found, answer.who(), *entities, entity);
       return marked(tagged(std::move(found), tag, {}, erasable ? "no-store" : revalidate), seen->stale);
     });
   };

@@ -3,8 +3,10 @@ import random
 import subprocess
 import time
 import unittest
+from contextlib import closing
+from pathlib import Path
 
-from bv_node import FIXTURE, IS_SHORT, binary, eventually, pause, temporary_folder
+from bv_node import FIXTURE, IS_SHORT, binary, eventually, hosting, pause, temporary_folder
 from carts import add_item, get_cart
 from cluster import NAMES, Cluster, Shoppers, at_rest
 
@@ -96,6 +98,23 @@ class cluster_test(ClusterCase):
         self.cluster.revive("b")
         _, complaint = operator.communicate(timeout=60)
         self.assertEqual(operator.returncode, 0, complaint)
+
+
+class anonymous_hint_test(unittest.TestCase):
+    POLL = """aggregate("poll", {state = {n = "integer"}, commands = {vote = {}}, events = {voted = {}},
+      access = {grants = {anybody = {"poll:read", "poll:write"}}},
+      decide = function() return {"voted"} end, evolve = function(state) state.n = state.n + 1 end})"""
+
+    def test_an_anonymous_caller_gets_no_leader_hint(self):
+        folder = Path(self.enterContext(temporary_folder()))
+        (folder / "poll.lua").write_text(self.POLL)
+        subprocess.run([binary(), "access", "init", folder / "keys"], check=True, capture_output=True, timeout=60)
+        settings = {**hosting(), "BV_LUA_FILES": folder / "poll.lua", "BV_AUTH_MODE": "jwt", "BV_ACCESS_URL": "http://127.0.0.1",
+                    "BV_ACCESS_KEY_FILE": folder / "keys"}
+        node = self.enterContext(closing(Cluster(folder, names=["a"], settings=settings))).start().nodes["a"]
+        eventually("the new cluster accepts commands", lambda: node.request("POST", "/api/actors/poll/p/vote", {}).ok)
+        for response in (node.request("POST", "/api/actors/poll/p/vote", {}), node.request("GET", "/api/actors/poll/p")):
+            self.assertEqual((response.status, response.headers.get("bv-leader")), (200, None), response.body)
 
 
 if __name__ == "__main__":

@@ -266,23 +266,37 @@ export function makeClient<A, Q>(routes: Routes, parse: (text: string) => unknow
 
 /**
  * For the option `fetch`, in a cluster. It sends a request to the node that the last such request has named as the
- * leader. `nodes` has the nodes' origins by name; no other URL is ever used. Clients of several users can share it.
+ * leader. `nodes` has the nodes' URLs by name; no other URL is ever used. Clients of several users can share it. It
+ * serves the `url` of the first client, and passes requests to other URLs through.
  */
 export function followLeaders(nodes: Readonly<Record<string, string>>, send: NonNullable<Options["fetch"]> = fetch): NonNullable<Options["fetch"]> {
-  const origins = new Map(Object.entries(nodes).map(([name, url]) => [name, new URL(url).origin]));
-  const leaders = new Map<string, string>(), leadersMax = 10_000;
+  const known = new Map(Object.entries(nodes).map(([name, url]) => {
+    if (!/^https?:/.test(new URL(url).protocol)) throw new TypeError(`not an HTTP URL: ${url}`);
+    return [name, { url: url.replace(/\/+$/, ""), avoidUntil: 0 }];
+  }));
+  const leaders = new Map<string, string>(), leadersMax = 10_000, avoidMs = 60_000;
+  let cluster: string | undefined;
   return async (url, request) => {
-    const { origin, pathname, search } = new URL(new Request(url).url), headers = new Headers(request.headers);
+    const [, base, path = ""] = /^(.*?)((?<!\/)\/api\/.*)/.exec(url) ?? [], headers = new Headers(request.headers);
+    if (base === undefined || base !== (cluster ??= base)) return send(url, request);
     // Other routes can address the caller's own entity.
-    const target = /^.*?\/api\/actors\/[^/]+\/[^/]+/.exec(pathname)?.[0] ??
-      [pathname, ...["Authorization", "X-User-Id", "Cookie"].map((name) => headers.get(name))].join();
-    const node = leaders.get(target) ?? origin;
-    leaders.delete(target); // after a failure, the retry goes to `url`
-    if (headers.has("Origin")) headers.set("Origin", node);
-    const response = await send(node + pathname + search, { ...request, headers });
-    const leader = origins.get(response.headers.get("Bv-Leader") ?? "") ?? (response.status >= 400 && response.status < 500 && node);
-    if (leader) leaders.set(target, leader);
-    if (leaders.size > leadersMax) leaders.delete(leaders.keys().next().value!);
-    return response;
+    const target = /^\/api\/actors\/[^/]+\/[^/?]+/.exec(path)?.[0] ??
+      [path.split("?")[0], ...["Authorization", "X-User-Id", "Cookie"].map((name) => headers.get(name))].join();
+    const hinted = known.get(leaders.get(target) ?? ""), node = hinted && hinted.avoidUntil <= Date.now() ? hinted : undefined;
+    if (node && headers.has("Origin")) headers.set("Origin", new URL(node.url).origin);
+    let response: Response | undefined;
+    try {
+      response = await send((node?.url ?? base) + path, { ...request, headers });
+      if (!node || response.ok || response.status === 304 || /problem/.test(response.headers.get("Content-Type") ?? "")) return response;
+      throw new TypeError(`${node.url} is not a node`); // the client retries, at `url`
+    } catch (fault) {
+      if (node) node.avoidUntil = Date.now() + avoidMs;
+      throw fault;
+    } finally {
+      const leader = response?.headers.get("Bv-Leader");
+      if (leader || !response || response.status >= 500) leaders.delete(target);
+      if (leader) leaders.set(target, leader);
+      if (leaders.size > leadersMax) leaders.delete(leaders.keys().next().value!);
+    }
   };
 }

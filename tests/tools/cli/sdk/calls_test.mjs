@@ -193,3 +193,32 @@ test("an entity's requests follow the leader hint to a configured node, and retu
   assert.deepEqual(hosts, ["b", "any", "c", "any"]);
   assert.equal(await mugsOf("hinted"), 5);
 });
+
+/** A client of `url` whose requests all get the hint `b`, unless `fake` responds instead. */
+function hintedClient(url, nodes, fake = () => undefined) {
+  const sent = [], following = followLeaders(nodes, async (to, request) => {
+    const at = to.indexOf("/api/");
+    sent.push(to.slice(0, at));
+    const faked = fake(to);
+    if (faked) return faked;
+    const response = await fetch(node.url + to.slice(at), request);
+    return new Response(response.body, { status: response.status, headers: [...response.headers, ["Bv-Leader", "b"]] });
+  });
+  const read = async (entity, base = url) => accepted(await connect({ url: base, user: "staff", fetch: following }).state(entity));
+  return { sent, read };
+}
+
+test("hints use each node's own path, and apply only to the first client's URL", async () => {
+  const { sent, read } = hintedClient("http://proxy/shop", { b: "http://proxy/nodes/b/" });
+  for (const base of [undefined, undefined, "http://other", "http://other"]) await read("cart/ann", base);
+  assert.deepEqual(sent, ["http://proxy/shop", "http://proxy/nodes/b", "http://other", "http://other"]);
+  assert.throws(() => followLeaders({ b: "localhost:8080" }), /not an HTTP URL/);
+});
+
+test("a node that fails, or is another server, is avoided for all entities", async () => {
+  for (const fail of [() => Promise.reject(new TypeError("fetch failed")), () => new Response("<html>", { status: 404 })]) {
+    const { sent, read } = hintedClient("http://any", { b: "http://b" }, (to) => to.startsWith("http://b/") && fail());
+    for (let round = 0; round < 3; round++) for (const entity of ["cart/ann", "cart/hinted"]) await read(entity);
+    assert.equal(sent.filter((base) => base === "http://b").length, 1);
+  }
+});

@@ -51,7 +51,7 @@ test("docs are comments, whatever they say, and names bring nothing to run", asy
 test("types cost nothing at run time: of the contracts only routes are left", () => {
   // A bundler drops followLeaders unless the program imports it.
   const optional = /export function followLeaders.*?\n\}\n/s, essential = (text) => compiled(text).replace(optional, "");
-  assert.ok(gzipSync(compiled(shop).match(optional)[0]).length < 600);
+  assert.ok(gzipSync(compiled(shop).match(optional)[0]).length < 1000);
   const code = essential(shop), withoutRoutes = (text) => text.replace(/const routes = \{.*?\n\};/s, "");
   assert.equal(withoutRoutes(code), withoutRoutes(essential(other)));
   const fixed = gzipSync(withoutRoutes(code)).length, routes = code.match(/: "[A-Z]+ \/api\//g).length;

@@ -28,7 +28,11 @@ naming naming_of_client(std::function<std::string(std::string_view field)> make_
 result<schema::made_ids> take_in(schema::message_draft& said, const schema::aggregate_contract& contract,
                                  const schema::command_type& command, const naming& how,
                                  runtime::command_request& request) {
-  auto made = schema::make_ids(command, how.make_id);
+  // The IDs of 0.3.0 do not depend on the entity. They stay the default, so that a retry after an upgrade matches.
+  auto made = schema::make_ids(command, [&](std::string_view field) {
+    return how.adds_placement_keys ? how.make_id(std::string(request.entity.id()).append("/").append(field))
+                                   : how.make_id(field);
+  });
   for (auto& [name, id] : made)
     if (how.adds_placement_keys && command.parameters->find(name)->placed)
       id = with_placement_key(id, id.substr(0, generated_key_size));

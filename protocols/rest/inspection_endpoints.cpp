@@ -60,7 +60,11 @@ struct inspecting {
 result<std::string> id_parameter(const request& asked, std::string_view name) {
   BV_ASSIGN(const auto given, asked.where.one(name));
   const auto text = given.value_or("");
-  if (text.empty() || entity_key::make(entity_key::default_tenant, "id", text)) return std::string(text);
+  // A prefix may end within the marker of a placement key.
+  auto complete = text;
+  if (const auto at = text.rfind('!'); at != 0 && at != text.npos && placement_marker.starts_with(text.substr(at)))
+    complete = text.substr(0, at);
+  if (text.empty() || entity_key::is_id(complete)) return std::string(text);
   return failure(error_kind::invalid, "bad_parameter",
                  std::string(name) + " must be up to 128 letters, digits and . _ : ~ - @ + | ' & = #",
                  std::string(name));

@@ -9,6 +9,7 @@
 #include "base/schema/json/envelope.hpp"
 #include "base/schema/json/json.hpp"
 #include "base/schema/tombstone.hpp"
+#include "protocols/edge/ids.hpp"
 #include "protocols/edge/intake.hpp"
 #include "protocols/rpc/named.hpp"
 #include "protocols/rpc/waiting.hpp"
@@ -96,7 +97,10 @@ result<void> run_ask(rpc::node_client& node, const ask_options& what, const clie
                                    .from = {},
                                    .deadline = how.now() + how.timeout,
                                    .expected_version = what.expected_version};
-  const auto names = edge::naming_of_client([&](std::string_view) { return how.fresh_id(); });
+  const auto names = edge::naming_of_client([&](std::string_view field) {
+    const bool is_repeatable = !what.command_id.empty() && !command->parameters->find(field)->drawn;
+    return is_repeatable ? edge::made_id(what.command_id, entity.key.text(), field) : how.fresh_id();
+  });
   BV_ASSIGN(const auto ids, edge::take_in(draft, *entity.contract, *command, names, request));
   if (what.only_try) return print_trial(node, request, how);
   BV_ASSIGN(const auto told,

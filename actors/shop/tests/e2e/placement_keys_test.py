@@ -1,11 +1,15 @@
 """Orders whose ID has a placement key: generated or chosen, on one node and on three."""
+import re
+import subprocess
 import unittest
 from contextlib import closing
 from pathlib import Path
 from urllib.parse import quote
 
-from bv_node import Node, eventually, temporary_folder
+from bv_node import Node, binary, eventually, temporary_folder
 from cluster import Cluster
+
+JOB_LUA = """aggregate("p",{state={n="integer"},commands={go={id={"text",generated=true,placed=true,LIMIT}}},events={went={id="text"}},decide=function(s,c) return {"went",id=c.id} end,evolve=function(s) s.n=s.n+1 end})"""
 
 
 class placement_keys_test(unittest.TestCase):
@@ -42,6 +46,45 @@ class placement_keys_test(unittest.TestCase):
         response = self.check_out(node, "ann")
         self.assertRegex(response.json["id"], r"^[0-9a-f]{32}!at=[0-9a-f]{4}$")
         self.check_paid_on_one_shard(node, response)
+
+    def test_one_idempotency_key_generates_another_id_for_each_entity(self):
+        node = self.start(BV_NODE_PLACEMENT_KEYS="true")
+
+        def order_id(cart):
+            node.request("POST", f"/api/actors/cart/{cart}/addItem", {"sku": "MUG-1", "quantity": 1}, "keeper", key="add")
+            return node.request("POST", f"/api/actors/cart/{cart}/checkout", {}, "keeper", key="same").json["orderId"]
+        first, second, repeated = map(order_id, ("ann", "bob", "ann"))
+        self.assertNotEqual(first, second)
+        self.assertEqual(first, repeated)
+
+    def test_the_command_line_and_the_repl_repeat_a_command_with_a_generated_id(self):
+        node = self.start()
+
+        def output(user, command, *words, script=None):
+            done = subprocess.run([binary(), command, "--user", user, "--connect", node.folder / "data/rpc.sock", *words], input=script,
+                                  capture_output=True, text=True, timeout=60)
+            self.assertEqual(done.returncode, 0, done.stderr)
+            return done.stdout
+        for user, words, script in (("ann", ["ask", "cart/ann", "checkout", "{}", "--id", "once"], None),
+                                    ("bob", ["repl", "-"], 'print(cart("bob"):checkout({}, {command_id = "once"}).orderId)')):
+            self.assertTrue(node.request("POST", "/api/cart/items", {"sku": "MUG-1", "quantity": 1}, user).ok)
+            first, second = (re.findall(r"[0-9a-f]{32}", output(user, *words, script=script)) for _ in range(2))
+            self.assertTrue(first)
+            self.assertEqual(first, second)
+
+    def test_every_prefix_of_an_id_lists_it(self):
+        node, order_id = self.start(), "o!at=k"
+        self.check_out(node, "ann", orderId=order_id)
+        for size in range(1, len(order_id) + 1):
+            page = node.request("GET", f"/api/actors/order?prefix={quote(order_id[:size])}", user="keeper")
+            self.assertEqual([item["id"] for item in page.json["items"]], [order_id], size)
+
+    def test_a_lua_field_that_cannot_hold_a_key_cannot_be_placed(self):
+        folder = self.folder()
+        for limit, is_valid in (("max = 40", True), ("max = 39", False), ('pattern = "[a-z0-9]+"', False), ('pattern = "[a-z0-9!=]+"', True)):
+            (folder / "job.lua").write_text(JOB_LUA.replace("LIMIT", limit))
+            done = subprocess.run([binary(), "node", "--check"], cwd=folder, env={"BV_LUA_FILES": "job.lua"}, capture_output=True, text=True)
+            self.assertEqual((done.returncode == 0, "`placed` requires" in done.stderr), (is_valid, not is_valid), done.stderr)
 
     def test_a_chosen_key_needs_no_setting_and_survives_a_crash(self):
         node = self.start()

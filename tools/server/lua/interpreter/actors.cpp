@@ -76,7 +76,7 @@ wish read_wish(lua_State* in, environment& around, const schema::command_type& c
   wish made{self.of,
             {.entity = self.key(), .command = {}, .command_id = {}, .from = {}, .deadline = {}, .expected_version = {}},
             {}};
-  made.request.command_id = around.fresh_id();
+  const auto default_id = made.request.command_id = around.fresh_id();
   if (const auto& who = around.work.who().principal; who != around.options.principal) made.request.from.principal = who;
   read_conditions(in, 3, made.request);
 
@@ -91,7 +91,9 @@ wish read_wish(lua_State* in, environment& around, const schema::command_type& c
   draft.set_body(body);
   // A session's own ids are counted: who has seen one could guess the next.
   const auto make_id = [&](std::string_view field) {
-    return command.parameters->find(field)->drawn ? edge::random_hex(16) : around.fresh_id();
+    if (command.parameters->find(field)->drawn) return edge::random_hex(16);
+    const auto& id = made.request.command_id;
+    return id == default_id ? around.fresh_id() : edge::made_id(id, made.request.entity.text(), field);
   };
   auto ids = edge::take_in(draft, *self.of, command, edge::naming_of_client(make_id), made.request);
   if (!ids) raise(in, ids.error());

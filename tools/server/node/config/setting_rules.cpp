@@ -212,7 +212,7 @@ std::span<const sharing_rule> sharing_rules() {
       {{"auth", "operators"}},
       {{"access", "url provider sign_up local_login guests issuers tenants roles key_days key_notice_s"}},
       {{"sso.NAME", "* -client_secret -title"}},
-      {{"node", "clock_tolerance_ms"}},
+      {{"node", "clock_tolerance_ms placement_keys"}},
       {{"storage", "durability"}},
       {{"cluster", "dead_node_timeout_s"}},
       {{"region", "name number deployment writes"}},

@@ -7,6 +7,7 @@
 #include <boost/json/value.hpp>
 #include <utility>
 
+#include "base/entity_key.hpp"
 #include "base/schema/contract_builder.hpp"
 #include "base/schema/json/json.hpp"
 #include "tools/server/lua/defined/core/declared_values.hpp"
@@ -63,12 +64,24 @@ result<std::string> pattern_note(const json::object& options, const std::string&
   return " $Bv.pattern(" + capnp_text(compiled.pattern()) + ")";
 }
 
+bool accepts_placed_ids(const json::object& options) {
+  const auto example = with_placement_key("0123456789abcdef0123456789abcdef", "0123");
+  const auto* const size_max = options.if_contains("max");
+  if (size_max && size_max->is_number() && size_max->to_number<double>() < static_cast<double>(example.size()))
+    return false;
+  if (!options.contains("pattern")) return true;
+  const re2::RE2 pattern(std::string(text_in(options, "pattern")), re2::RE2::Quiet);
+  return !pattern.ok() || re2::RE2::FullMatch(example, pattern);
+}
+
 result<std::string> text_option_notes(const json::object& options, const std::string& where) {
   BV_ASSIGN(const bool personal, flag_in(options, "personal", where + "."));
   BV_ASSIGN(const bool owner, flag_in(options, "owner", where + "."));
   BV_ASSIGN(const bool generated, flag_in(options, "generated", where + "."));
   BV_ASSIGN(const bool placed, flag_in(options, "placed", where + "."));
   if (placed && !generated) return bad_declaration(where, "`placed` requires `generated`");
+  if (placed && !accepts_placed_ids(options))
+    return bad_declaration(where, "`placed` requires a field that accepts 40 characters of the form NAME!at=KEY");
   const bool names_owner = owner || options.contains("owner_of");
   if (names_owner && !is_field_of(where, "state", 1))
     return bad_declaration(where, "`owner` and `owner_of` apply only to the top-level fields of an aggregate's state");

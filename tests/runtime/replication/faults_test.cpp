@@ -1,5 +1,5 @@
 // covers: runtime/replication/libraft/libraft_consensus.cpp
-// covers: runtime/replication/libraft/libraft_io.cpp
+// covers: runtime/replication/libraft/callbacks/libraft_io.cpp
 // covers: runtime/replication/libraft/libraft_convert.cpp
 // covers: runtime/replication/raft_group_ranges.cpp
 #include <doctest/doctest.h>

@@ -18,6 +18,7 @@ SETTINGS = {
 }
 # As in `bv bench`: the requests have no idempotency key, so an election on a busy machine would fail the load.
 CLUSTER_SETTINGS = {"BV_CLUSTER_ELECTION_TIMEOUT_MS": 1500}
+PLACEMENT_KEYS_LEVEL = 7
 STOCKING_CLIENTS, PAGE_ROWS, SETTLE_TIMEOUT_S = 32, 200, 120
 
 
@@ -110,5 +111,8 @@ def start_bitvelocity(as_cluster: bool, workload: str) -> Iterator[BitVelocity]:
         server = BitVelocity(nodes, workload)
         if workload == "shopper" and not server.with_placement_keys:
             progress("this build does not accept placement keys, so the order IDs have none")
+        if as_cluster and server.with_placement_keys:
+            eventually("the new cluster has raised its feature level",
+                       lambda: all(node.request("GET", "/api/cluster").json["featureLevel"] >= PLACEMENT_KEYS_LEVEL for node in nodes))
         server.stock()
         yield server

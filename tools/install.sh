@@ -9,12 +9,29 @@ install_packages() {
   install_missing $listed
 }
 
-# install_missing PACKAGE...
+# debian_release: prints 12 or 13. On any other system, it says what to do instead and fails.
+debian_release() {
+  local release=${BV_DEBIAN_RELEASE:-$(cut -d. -f1 /etc/debian_version 2>/dev/null)} system
+  case $release in 12 | 13) echo "$release"; return 0 ;; esac
+  system=$(sed -n 's/^PRETTY_NAME="\?\([^"]*\).*/\1/p' /etc/os-release 2>/dev/null)
+  cat >&2 <<END
+Building BitVelocity needs Debian 12 or 13, and this system is ${system:-$(uname -s)}. Instead, you can:
+  - run the release archive, which needs no compiler: docs/start/installing.md#the-archive
+  - build in a Debian container: docker run -it -v "\$PWD:/src" -w /src debian:13 tools/quickstart --exit
+  - try the packages of a similar release on a system with apt: BV_DEBIAN_RELEASE=13 $0
+END
+  return 1
+}
+
+# install_missing PACKAGE...: the names are those of Debian 12.
 install_missing() {
-  local missing=() package
+  local missing=() package release
+  release=$(debian_release) || return 1
   for package in "$@"; do
-    case $package in
-      npm) command -v npm >/dev/null && continue ;;  # other sources of Node bring npm inside the nodejs package
+    case $release:$package in
+      *:npm) command -v npm >/dev/null && continue ;;  # other sources of Node bring npm inside the nodejs package
+      13:libboost*) package=${package/1.81/1.83} ;;
+      13:grpc-proto) continue ;;  # Debian 13 does not have it
     esac
     dpkg-query -W -f '${db:Status-Status}' "$package" 2>/dev/null | grep -qx installed || missing+=("$package")
   done
@@ -31,7 +48,7 @@ install_missing() {
   echo "installing ${#missing[@]} packages: ${missing[*]}"
   if ! "${as_root[@]}" apt-get update -qq || ! "${as_root[@]}" env DEBIAN_FRONTEND=noninteractive apt-get install \
       -y -qq --no-install-recommends -o Dpkg::Use-Pty=0 "${missing[@]}" >/dev/null; then
-    echo "apt-get could not install: ${missing[*]} (is this Debian 12, with a network?)" >&2
+    echo "apt-get could not install: ${missing[*]} (check the network and the sources of apt)" >&2
     return 1
   fi
 }

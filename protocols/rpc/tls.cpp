@@ -65,7 +65,7 @@ result<kj::Own<kj::TlsContext>> server_tls(const std::string& certificate, const
     kj::TlsContext::Options how;
     how.useSystemTrustStore = false;
     how.defaultKeypair = pair;
-    return kj::heap<kj::TlsContext>(how);
+    return kj::heap<kj::TlsContext>(kj::mv(how));
   });
 }
 
@@ -95,13 +95,13 @@ std::shared_ptr<kj::TlsContext> renewed_tls::now() {
 
 result<kj::Own<kj::TlsContext>> client_tls(const std::string& authority) {
   kj::TlsContext::Options how;
-  if (authority.empty()) return kj::heap<kj::TlsContext>(how);
+  if (authority.empty()) return kj::heap<kj::TlsContext>(kj::mv(how));
   BV_ASSIGN(const auto text, file_text(authority));
   return read_with<kj::Own<kj::TlsContext>>(authority, text, "CERTIFICATE", [&] {
     const kj::TlsCertificate trusted(text);
     how.useSystemTrustStore = false;
     how.trustedCertificates = kj::arrayPtr(&trusted, 1);
-    return kj::heap<kj::TlsContext>(how);
+    return kj::heap<kj::TlsContext>(kj::mv(how));
   });
 }
 

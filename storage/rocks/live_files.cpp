@@ -16,7 +16,12 @@ class kept_files {
  public:
   explicit kept_files(rocksdb::DB& db) : db_(db), status_(db.DisableFileDeletions()) {}
   ~kept_files() {
-    if (status_.ok()) db_.EnableFileDeletions(false).PermitUncheckedError();
+    if (!status_.ok()) return;
+#if ROCKSDB_MAJOR >= 9
+    db_.EnableFileDeletions().PermitUncheckedError();
+#else
+    db_.EnableFileDeletions(/*force=*/false).PermitUncheckedError();
+#endif
   }
   kept_files(const kept_files&) = delete;
   kept_files& operator=(const kept_files&) = delete;

@@ -28,6 +28,15 @@ const node* descend(const node& at, std::span<const std::string_view> segments, 
   return nullptr;
 }
 
+/// `/api/v1/…` is an alias of `/api/…`, except where a route has that path itself.
+const node* descend_or_alias(const node& root, std::span<const std::string_view> segments,
+                             std::vector<std::string_view>& values) {
+  if (const auto* found = descend(root, segments, values)) return found;
+  if (segments.size() < 2 || segments[0] != "api" || segments[1] != "v1") return nullptr;
+  const auto* api = literal(root, "api");
+  return api ? descend(*api, segments.subspan(2), values) : nullptr;
+}
+
 }  // namespace
 
 const endpoint* node::find(method verb) const {
@@ -87,9 +96,9 @@ const node* route_table::find(const std::vector<std::string_view>& segments,
                               std::vector<std::string_view>& values) const {
   values.clear();
   const std::span<const std::string_view> all = segments;
-  const auto* found = descend(root_, all, values);
+  const auto* found = descend_or_alias(root_, all, values);
   if (found || all.size() < 2 || !all.back().empty()) return found;
-  return descend(root_, all.first(all.size() - 1), values);
+  return descend_or_alias(root_, all.first(all.size() - 1), values);
 }
 
 void route_table::add_fallback(std::string content_type, std::unique_ptr<endpoint> what) {

@@ -36,7 +36,7 @@ class route_table {
   result<void> add_default(method verb, std::string_view path, std::unique_ptr<endpoint> what);
 
   /// The path's node, or null; `values` gets what stands for the parameters, in order. A slash after a path that is
-  /// known without it is passed over.
+  /// known without it is passed over. `/api/v1/` is an alias of `/api/`.
   [[nodiscard]] const node* find(const std::vector<std::string_view>& segments,
                                  std::vector<std::string_view>& values) const;
 

@@ -69,6 +69,24 @@ TEST_CASE("routes: a route has precedence over a default route, in either order"
   CHECK_FALSE(routes.add(method::post, "/write", std::make_unique<named_endpoint>()));
 }
 
+TEST_CASE("routes: /api/v1 is an alias of /api, except where a route has that path") {
+  route_table routes;
+  for (const auto* path : {"/api", "/api/orders/{id}", "/api/own", "/api/v1/own", "/docs"})
+    REQUIRE(routes.add(method::get, path, std::make_unique<named_endpoint>()));
+  std::vector<std::string_view> values;
+  const auto pattern_of = [&](const std::vector<std::string_view>& segments) {
+    const auto* found = routes.find(segments, values);
+    return found ? found->pattern : "none";
+  };
+  CHECK(pattern_of({"api", "v1", "orders", "o1"}) == "/api/orders/{id}");
+  CHECK(values == std::vector<std::string_view>{"o1"});
+  CHECK(pattern_of({"api", "v1", ""}) == "/api");
+  CHECK(pattern_of({"api", "v1", "own"}) == "/api/v1/own");
+  CHECK(pattern_of({"api", "v2", "orders", "o1"}) == "none");
+  CHECK(pattern_of({"api", "v1", "v1", "orders", "o1"}) == "none");
+  CHECK(pattern_of({"api", "v1", "docs"}) == "none");
+}
+
 TEST_CASE("front: what is nowhere is a 404, what is otherwise is a 405 with Allow") {
   coupon_server s;
   const auto none = s.ask("GET", "/api/nothing");

@@ -4,6 +4,7 @@
 #include <openssl/x509v3.h>
 
 #include "base/assert.hpp"
+#include "protocols/tls/system_authorities.hpp"
 
 namespace bv::http_client {
 namespace {
@@ -26,10 +27,11 @@ result<void> use_client_certificate(ssl_st& session, const std::string& certific
 result<openssl::session> authorities::session_with(const std::string& host) {
   if (!context_) {
     BV_ASSIGN(auto made, openssl::new_context(openssl::role::client));
-    if ((file_.empty() ? SSL_CTX_set_default_verify_paths(made.get())
-                       : SSL_CTX_load_verify_file(made.get(), file_.c_str())) != 1)
+    const auto file = openssl::authorities_file(file_);
+    if ((file.empty() ? SSL_CTX_set_default_verify_paths(made.get())
+                      : SSL_CTX_load_verify_file(made.get(), file.c_str())) != 1)
       return failure(error_kind::unavailable, "tls_failed",
-                     "cannot read a CA certificate from " + file_ + ": " + openssl::last_words());
+                     "cannot read a CA certificate from " + file + ": " + openssl::last_words());
     context_ = std::move(made);
   }
   openssl::session made(SSL_new(context_.get()));

@@ -7,6 +7,7 @@
 #include "protocols/access/config/secrets.hpp"
 #include "protocols/kafka/client.hpp"
 #include "protocols/kafka/token_source.hpp"
+#include "protocols/tls/system_authorities.hpp"
 
 namespace bv::kafka {
 namespace {
@@ -47,7 +48,7 @@ property_map common_properties(const settings& kafka) {
   const property_map connection{
       {"bootstrap.servers", brokers},
       {"security.protocol", std::string(kafka.sasl.empty() ? "" : "sasl_") + (kafka.tls ? "ssl" : "plaintext")},
-      {"ssl.ca.location", kafka.authority},
+      {"ssl.ca.location", kafka.tls ? openssl::authorities_file(kafka.authority) : kafka.authority},
       {"ssl.certificate.location", kafka.certificate},
       {"ssl.key.location", kafka.key},
       {"sasl.mechanisms", kafka.sasl},

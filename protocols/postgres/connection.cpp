@@ -5,6 +5,8 @@
 
 #include <array>
 
+#include "protocols/tls/system_authorities.hpp"
+
 namespace bv::postgres {
 namespace {
 
@@ -46,6 +48,7 @@ tl::unexpected<error> error_in(const PGresult* failed) {
 PGconn* start_connecting(const settings& config, const config::listen_address& server, const std::string& password) {
   const auto port = std::to_string(server.port);
   const char* const verification = config.verify_host ? "verify-full" : "verify-ca";
+  const auto authority = openssl::authorities_file(config.authority);
   const auto file = [](const std::string& name, const char* otherwise) {
     return name.empty() ? otherwise : name.c_str();
   };
@@ -57,7 +60,7 @@ PGconn* start_connecting(const settings& config, const config::listen_address& s
       {"password", password.c_str()},
       {"passfile", absent_file},
       {"sslmode", config.tls ? verification : "disable"},
-      {"sslrootcert", file(config.authority, system_authorities)},
+      {"sslrootcert", file(authority, system_authorities)},
       {"sslcert", file(config.certificate, absent_file)},
       {"sslkey", file(config.key, absent_file)},
       {"sslpassword", "none"},  // otherwise an encrypted key makes OpenSSL prompt

@@ -14,6 +14,7 @@
 #include "protocols/edge/door/credentials.hpp"
 #include "protocols/edge/ids.hpp"
 #include "protocols/smtp/rejection.hpp"
+#include "protocols/tls/system_authorities.hpp"
 
 namespace bv::smtp {
 namespace {
@@ -90,7 +91,7 @@ class smtp_mailer final : public mailer {
     set(CURLOPT_PROXY, "");
     set(CURLOPT_NOSIGNAL, 1L);
     set(CURLOPT_TIMEOUT, smtp_timeout_s);
-    if (!authority_.empty()) set(CURLOPT_CAINFO, authority_.c_str());
+    if (const auto file = openssl::authorities_file(authority_); !file.empty()) set(CURLOPT_CAINFO, file.c_str());
     if (!chosen_.user.empty()) set(CURLOPT_USERNAME, chosen_.user.c_str()), set(CURLOPT_PASSWORD, password.c_str());
     set(CURLOPT_MAIL_FROM, chosen_.from.c_str());
     set(CURLOPT_MAIL_RCPT, to.get());

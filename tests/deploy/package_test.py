@@ -1,4 +1,5 @@
 """tools/package on this build folder, BV_BUILD. The packages are unpacked and not installed: fresh_root.py does that."""
+import json
 import os
 import re
 import shutil
@@ -14,19 +15,24 @@ PROGRAM_SIZE_KIB_MAX = 40_000_000 // 1024
 NAMES = ["bitvelocity", "bitvelocity-dev", "bitvelocity-doc", "libbitvelocity-client0"]
 
 
-@unittest.skipUnless(shutil.which("dh") and shutil.which("lintian"), "debhelper or lintian is missing")
+@unittest.skipUnless(all(map(shutil.which, ("dh", "lintian", "patchelf"))), "debhelper, lintian or patchelf is missing")
 class package_test(unittest.TestCase):
     folder: Path
+    unpacked: Path
 
     @classmethod
     def setUpClass(cls) -> None:
         cls.folder = Path(cls.enterClassContext(tempfile.TemporaryDirectory(prefix="bv-deploy-")))
         # It fails if lintian has an error or a warning.
         print(output_of(ROOT / "tools/package", "--build", os.environ.get("BV_BUILD", ROOT / "build"), "--out", cls.folder, "--version", "1.2",
-                        environment={"DPKG_DEB_COMPRESSOR_LEVEL": "0"}))
+                        environment={"DPKG_DEB_COMPRESSOR_LEVEL": "0", "XZ_OPT": "-0 -T0"}))
         for file in cls.folder.glob("*.deb"):
             output_of("dpkg-deb", "--raw-extract", file, cls.folder / file.name.partition("_")[0])
             output_of("dpkg-deb", "--extract", file, cls.folder / "all")
+        [archive] = cls.folder.glob("bitvelocity-1.2-linux-*.tar.xz")
+        cls.unpacked = cls.folder / "any place"
+        cls.unpacked.mkdir()
+        output_of("tar", "--extract", "--strip-components=1", "--file", archive, "--directory", cls.unpacked)
 
     def control(self, package: str, file: str = "control") -> str:
         return (self.folder / package / "DEBIAN" / file).read_text()
@@ -81,6 +87,30 @@ class package_test(unittest.TestCase):
         for page in (ROOT / "docs").rglob("*.md"):
             self.assertEqual((manual / page.relative_to(ROOT)).read_bytes(), page.read_bytes())
         self.assertIn("canary", output_of(manual / "deploy/machines/roll", "--help"))
+
+    def test_the_archive_needs_only_glibc_from_the_system_also_through_a_link(self) -> None:
+        (link := self.folder / "bv").symlink_to(self.unpacked / "bin/bv")
+        loaded = re.findall(r"(\S+) => (/.*) \(0x", output_of(link, environment={"LD_TRACE_LOADED_OBJECTS": "1"}))
+        from_system = {name.partition(".")[0] for name, path in loaded if not path.startswith(str(self.unpacked))}
+        self.assertIn("libc", from_system)
+        self.assertLessEqual(from_system, {"libc", "libm", "libresolv", "libpthread", "libdl", "librt"})
+        self.assertIn("http 127.0.0.1:8080", output_of(link, "node", "--config", self.unpacked / "examples/single.toml", "--check"))
+
+    def test_every_library_of_the_archive_has_a_notice_and_is_in_the_bill_of_materials(self) -> None:
+        components = json.loads((self.unpacked / "sbom.cdx.json").read_text())["components"]
+        listed = [one["value"] for component in components for one in component["properties"] if one["name"] == "bitvelocity:file"]
+        self.assertCountEqual(listed, [f"lib/{file.name}" for file in (self.unpacked / "lib").iterdir()])
+        self.assertLessEqual({"preact", "graphiql", "libcli11-dev", "iso-codes"}, {component["name"] for component in components})
+        for component in components:
+            if component["purl"].startswith("pkg:deb/"):
+                self.assertRegex((self.unpacked / f"licences/{component['name']}.txt").read_text(errors="replace"), "(?i)copyright|licen[cs]e")
+        self.assertIn("Permission is hereby granted", (self.unpacked / "licences/preact.txt").read_text())
+
+    def test_the_checksums_cover_the_downloads_and_the_files_of_the_archive(self) -> None:
+        for folder, expected in ((self.folder, {*self.folder.glob("*.deb"), *self.folder.glob("*.xz")}),
+                                 (self.unpacked, {file for file in self.unpacked.rglob("*") if file.is_file()})):
+            checked = output_of("env", "--chdir", folder, "sha256sum", "--check", "SHA256SUMS", environment={"LC_ALL": "C"})
+            self.assertEqual({folder / line.removesuffix(": OK") for line in checked.splitlines()}, expected - {folder / "SHA256SUMS"})
 
     def test_mistakes_of_usage_are_told(self) -> None:
         for wrong, said in ((["--build", str(self.folder)], "no build folder"), (["--version", "v1"], "a digit"), (["--out"], "needs a value"), (["-x"], "unknown")):

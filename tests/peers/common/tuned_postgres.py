@@ -91,6 +91,7 @@ class Servers:
         eventually("the standbys have caught up", lambda: int(self.primary.sql(query)) == len(self.standbys), interval_s=0.1)
 
     def checkpoint(self) -> None:
+        self.wait_for_standbys()  # a checkpoint recycles the segments that a slow standby still needs
         self.primary.sql("CHECKPOINT")
         self.wait_for_standbys()
         for standby in self.standbys:

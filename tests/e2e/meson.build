@@ -144,5 +144,6 @@ test('e2e s3_seaweedfs_test', python, args: files('s3_seaweedfs_test.py'), suite
 subdir('apps')
 subdir('bikes')
 subdir('counts')
+subdir('postman')
 test('e2e tutorial_test', python, args: files('tutorial_test.py'), suite: 'tutorial',
   env: {'PYTHONDONTWRITEBYTECODE': '1'}, timeout: 1800)

@@ -9,7 +9,13 @@ from urllib.parse import quote
 from bv_node import Node, binary, eventually, temporary_folder
 from cluster import Cluster
 
-JOB_LUA = """aggregate("p",{state={n="integer"},commands={go={id={"text",generated=true,placed=true,LIMIT}}},events={went={id="text"}},decide=function(s,c) return {"went",id=c.id} end,evolve=function(s) s.n=s.n+1 end})"""
+JOB_LUA = """aggregate("p", {
+  state = { n = "integer" },
+  commands = { go = { id = { "text", generated = true, placed = true, LIMIT } } },
+  events = { went = { id = "text" } },
+  decide = function(state, command) return { "went", id = command.id } end,
+  evolve = function(state) state.n = state.n + 1 end,
+})"""
 
 
 class placement_keys_test(unittest.TestCase):

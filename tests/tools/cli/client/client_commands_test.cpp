@@ -69,9 +69,10 @@ TEST_CASE("bv ask: what the edge makes is made and told, as text and as JSON") {
   with.out.clear();
   with.how.on.json = true;
   REQUIRE(run_ask(with.node, {.entity = "cart/alice", .command = "checkout", .command_id = "mine"}, with.how));
-  CHECK(with.out ==
-        R"({"type":"cart","id":"alice","version":1,"events":["ecommerce.cart.item_added.v1"],"orderId":"id-3"})"
-        "\n");
+  // With a command ID, the generated ID is derived from it, so that a repeated command is the same command.
+  CHECK(with.out == R"({"type":"cart","id":"alice","version":1,"events":["ecommerce.cart.item_added.v1"],)"
+                    R"("orderId":"f79ed597e1723fcbdfd4f240c649d85c"})"
+                    "\n");
   CHECK(with.told->commands.back().command_id == "mine");
 }
 

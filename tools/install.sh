@@ -17,7 +17,7 @@ debian_release() {
   cat >&2 <<END
 Building BitVelocity needs Debian 12 or 13, and this system is ${system:-$(uname -s)}. Instead, you can:
   - run the release archive, which needs no compiler: docs/start/installing.md#the-archive
-  - build in a Debian container: docker run -it -v "\$PWD:/src" -w /src debian:13 tools/quickstart --exit
+  - build in a Debian container: docker run -it -v "\$PWD:/src" -w /src debian:12 tools/quickstart --exit
   - try the packages of a similar release on a system with apt: BV_DEBIAN_RELEASE=13 $0
 END
   return 1

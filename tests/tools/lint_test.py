@@ -65,6 +65,14 @@ class lint_test(unittest.TestCase):
         status, output = self.lint({"storage/null.cpp": "int number = unknown;\n", "sim/other.cpp": "int other = 1;\n"})
         self.assertEqual((status, output.count("undeclared identifier 'unknown'")), (1, 1), output)
 
+    def test_only_the_raft_adapter_that_the_build_compiles_is_checked(self):
+        steps, callbacks = (f"runtime/replication/libraft/{folder}/adapter.cpp" for folder in ("steps", "callbacks"))
+        status, output = self.lint({steps: "int number = unknown;\n", callbacks: "int* nothing() { return 0; }\n",
+                                    "build/storage-unity0.cpp": f"#include<../{callbacks}>\n"})
+        self.assertEqual((status, output.count("[modernize-use-nullptr")), (1, 1), output)
+        self.assertIn("skipping runtime/replication/libraft/steps/", output)
+        self.assertNotIn("undeclared identifier", output)
+
     def test_a_test_needs_no_type_annotations(self):
         status, output = self.lint({"tests/twice_test.py": "def twice(number):\n    return 2 * number\n"})
         self.assertEqual(status, 0, output)

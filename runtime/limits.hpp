@@ -47,6 +47,8 @@ struct limits {
   std::uint32_t events_before_passivation_snapshot = 16;
   /// An entity whose records since its last snapshot lie in so many batches gets the next one early.
   std::uint32_t batches_before_early_snapshot = 512;
+  /// A cluster member's shard handles its other mail, such as heartbeats, after it has spent this long on requests.
+  duration request_slice = std::chrono::milliseconds{20};
 };
 
 }  // namespace bv::runtime

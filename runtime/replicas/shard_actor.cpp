@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/mutation.hpp"
+#include "base/overloaded.hpp"
 #include "base/threads/nonblocking.hpp"
 #include "runtime/replicas/facts_watch.hpp"
 
@@ -32,6 +33,11 @@ shard_actor::shard_actor(caf::actor_config& config, storage::shard_id id, std::u
                                               .notes = around.notes,
                                               .flight = around.flight,
                                               .tracing = around.tracing});
+    requests_.emplace(request_slices<member_request>::environment{
+        .slice = around.bounds.request_slice,
+        .now = [this] { return std::chrono::duration_cast<duration>(clock().now().time_since_epoch()); },
+        .handle = [this](member_request& waiting) { serve(waiting); },
+        .post = [this](std::function<void()> action) { post(std::move(action)); }});
   } else {
     alone_.emplace(*around.store.log, id);
   }
@@ -83,23 +89,26 @@ caf::behavior shard_actor::lone_behavior() {
 caf::behavior shard_actor::member_behavior() {
   auto& replica = member_->replica();
   return {
-      [this](peer_frame& mail) { member_->on_frame(mail.from, std::move(mail.content), mail.in_heartbeat); },
+      [this](peer_frame& mail) { on_frame(mail); },
       [this](admitted_command& command) {
-        member_->deliver(std::move(command));
+        requests_->add(std::move(command));
         journal_.expect(-1);
       },
       [&replica](const batch_durable& mail) { replica.on_durable(mail.index); },
       [](companion_response& response) { response.deliver(); },
       [](const seal_batch& mail) { mail.action(); },
       [](const run_action& mail) { mail.action(); },
-      [this](admitted_view& view) { member_->deliver(std::move(view)); },
+      [this](admitted_view& view) { requests_->add(std::move(view)); },
       [this](const group_tick&) { member_->tick(true); },
       [this, &replica](start_shard& mail) { replica.start(beginning_, std::move(mail.started)); },
       [&replica](const journal_failed& mail) { replica.on_journal_failed(mail.why); },
       [&replica](const log_corrupted& mail) { replica.on_corruption(mail.index, mail.why); },
       [this](recovery_done& mail) { on_recovered(mail); },
       [this](const shard_task& mail) { mail.run(*shard_); },
-      [this](stop_shard& mail) { member_->stop(std::move(mail.stopped)); },
+      [this](stop_shard& mail) {
+        requests_->flush();
+        member_->stop(std::move(mail.stopped));
+      },
       [this](level_shard& mail) { member_->level(mail.at_most_ms, std::move(mail.done)); },
       [this](const facts_level& mail) { member_->on_facts_level(mail.told); },
       [this](const peer_link& mail) { member_->on_link(mail.peer, mail.up); },
@@ -107,6 +116,18 @@ caf::behavior shard_actor::member_behavior() {
       [this](const members_changed& mail) { member_->on_members(*mail.now); },
       [this](const fence_shard& mail) { shard_->fence(mail.why); },
   };
+}
+
+void shard_actor::on_frame(peer_frame& mail) {
+  if (std::holds_alternative<frames::ask>(mail.content) || std::holds_alternative<frames::look>(mail.content))
+    return requests_->add(std::move(mail));
+  member_->on_frame(mail.from, std::move(mail.content), mail.in_heartbeat);
+}
+
+void shard_actor::serve(member_request& waiting) {
+  std::visit(overloaded{[this](peer_frame& frame) { member_->on_frame(frame.from, std::move(frame.content)); },
+                        [this](auto& local) { member_->deliver(std::move(local)); }},
+             waiting);
 }
 
 namespace {

@@ -3,10 +3,12 @@
 #include <caf/send.hpp>
 #include <memory>
 #include <optional>
+#include <variant>
 #include <vector>
 
 #include "runtime/replicas/delayed_actions.hpp"
 #include "runtime/replicas/heartbeat_timer.hpp"
+#include "runtime/replicas/request_slices.hpp"
 #include "runtime/replicas/shard_member.hpp"
 #include "runtime/run_action.hpp"
 #include "runtime/shards/shard.hpp"
@@ -109,13 +111,19 @@ class shard_actor final : public inline_actor, private shard_host, private repli
   /// Entities and companions go now: delayed mail may keep this object itself alive for a while.
   void on_exit() override {
     later_ = {};
+    requests_.reset();
     shard_.reset();
     member_.reset();
   }
 
  private:
+  /// The frame is a command or a read from another node.
+  using member_request = std::variant<admitted_command, admitted_view, peer_frame>;
+
   caf::behavior lone_behavior();
   caf::behavior member_behavior();
+  void on_frame(peer_frame& mail);
+  void serve(member_request& waiting);
   void on_recovered(recovery_done& mail);
   bool is_brief(const caf::type_erased_tuple& mail) override;
   void before_blocking_turn() override {
@@ -155,6 +163,7 @@ class shard_actor final : public inline_actor, private shard_host, private repli
   std::optional<unreplicated_log> alone_;  ///< one of these two
   std::optional<shard_member> member_;
   std::optional<shard> shard_;
+  std::optional<request_slices<member_request>> requests_;  ///< with member_
 };
 
 /// Reads from the disk, so that a shard never waits for it. Takes: recover_request, background_work.

@@ -143,7 +143,7 @@ bool better_processor(plan& p, std::size_t field) {
   }
 }
 
-constexpr std::size_t limit_fields = 18;
+constexpr std::size_t limit_fields = 19;
 bool default_limit(plan& p, std::size_t field) {
   const runtime::limits plain;
   auto& of = p.bounds;
@@ -165,6 +165,7 @@ bool default_limit(plan& p, std::size_t field) {
     case 14: return set_to(of.projection_write_delay, plain.projection_write_delay);
     case 15: return set_to(of.projection_unwritten_rows_max, plain.projection_unwritten_rows_max);
     case 16: return set_to(of.early_batches_max, plain.early_batches_max);
+    case 17: return set_to(of.request_slice, plain.request_slice);
     default: return set_to(of.events_before_passivation_snapshot, plain.events_before_passivation_snapshot);
   }
 }

@@ -92,6 +92,7 @@ void describe(Fields& f, runtime::limits& l) {
   f.number("command_id_size_bytes_max", l.command_id_size_bytes_max, 1, count_max);
   f.number("events_before_passivation_snapshot", l.events_before_passivation_snapshot, 1, count_max);
   f.number("batches_before_early_snapshot", l.batches_before_early_snapshot, 1, count_max);
+  f.time("request_slice", l.request_slice);
 }
 
 /// [network], and part of a link fault

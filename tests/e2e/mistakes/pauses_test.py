@@ -5,6 +5,7 @@ import signal
 import subprocess
 import time
 import unittest
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 from bv_node import FIXTURE, Node, binary, eventually, long_only, needs_apps, pause, suspend, temporary_folder
@@ -69,6 +70,21 @@ class pauses_test(unittest.TestCase):
             done = subprocess.run([*node.command(), "--check"], env=node.environment(), capture_output=True, text=True, timeout=60)
             self.assertEqual(done.returncode, 2)
             self.assertIn(problem, done.stderr)
+
+    def test_a_burst_of_slow_commands_causes_no_election(self):
+        cluster = self.start_cluster(1, BV_LUA_FILES=Path(__file__).with_name("slow.lua"), BV_CLUSTER_ELECTION_TIMEOUT_MS=1000)
+        nodes = list(cluster.nodes.values())
+
+        def grind(number):
+            began = time.monotonic()
+            return nodes[number % 3].request("POST", "/api/actors/grinder/g/grind", {}, "ann").status, time.monotonic() - began
+
+        count = min(200, int(3 / min(grind(number)[1] for number in range(3))))  # about three seconds of work
+        term = shards_of(cluster)[0]["term"]
+        with ThreadPoolExecutor(count) as clients:
+            statuses = [status for status, _ in clients.map(grind, range(count))]
+        self.assertEqual(statuses, [200] * count)
+        self.assertEqual(shards_of(cluster)[0]["term"], term)
 
     @long_only
     def test_a_pause_beyond_the_default_timeout_is_counted(self):

@@ -13,6 +13,8 @@ namespace {
 constexpr std::string_view workhorse = "swarm";
 /// One seed of every scenario costs more than most hunts, so the likely scenarios get a head start.
 constexpr std::uint64_t seed_of_all_scenarios = 30;
+/// A mutant that keeps a run from ending makes each trial take as long as a run may.
+constexpr double shrink_cpu_seconds_max = 10;
 
 /// Those that the mutant names, in its order, then the workhorse or all others.
 std::vector<const scenario*> likeliest_first(const mutant& what, const std::vector<scenario>& all, bool with_all) {
@@ -35,14 +37,17 @@ void make_smaller(hunted& of, plan from, const campaign_options& campaign, std::
   of.size = of.size_shrunk = size_of(from);
   of.smallest = from;
   if (trials_max == 0) return;
+  double cpu_seconds = 0;
   const auto still_fails = [&](const plan& smaller) {
     const auto outcome = run_plan(smaller, campaign);
+    if (outcome) cpu_seconds += outcome->cpu_seconds;
     return outcome && outcome->breaks(of.invariant);
   };
   of.smallest = shrink(std::move(from), still_fails,
                        {.trials_max = trials_max,
                         .keep_workload = of.invariant == "awaited" || of.invariant == "expected",
-                        .on_progress = {}})
+                        .on_progress = {},
+                        .stops = [&] { return cpu_seconds >= shrink_cpu_seconds_max; }})
                     .what;
   of.size_shrunk = size_of(of.smallest);
 }

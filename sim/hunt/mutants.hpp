@@ -21,7 +21,7 @@ struct mutant {
 /// Those of the platform, with the scenarios that the domains hint at, then those of the domains.
 std::vector<mutant> all_mutants(const domain_list& hosted);
 
-/// Past bugs that only their own scenario in tests/sim/regressions is expected to find. They can be planted, but are
+/// Bugs that only their own scenario in tests/sim/regressions is expected to find. They can be planted, but are
 /// not among all_mutants(), which the shipped scenarios must find.
 std::vector<mutant> regression_mutants();
 

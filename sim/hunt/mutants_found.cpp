@@ -87,6 +87,10 @@ std::vector<mutant> regression_mutants() {
        "awaited"},
       {"rejoin-waits-for-followers", "A former primary waits for a quorum of members that have missed its whole epoch.",
        "settles"},
+      {"own-call-outlives-tenure", "A leader executes a saga's call whose cause was lost in an earlier tenure.",
+       "paid_before_use"},
+      {"cursor-before-commit", "A reaction's cursor passes events that are only appended, and that a crash can lose.",
+       "expected"},
       {"retry-span-dropped", "A saga's retry has no span if the clock is set back during it.", "traces_connected"},
       // Bugs of retention.
       {"passed-state-kept", "A state record that the drop cursor has passed is never dropped.", "bounded_disk"},

@@ -66,6 +66,7 @@ scenarios = files('scenarios/cancel_while_paying.toml', 'scenarios/cart_expiry.t
   'scenarios/outages_up_to_a_week.toml', 'scenarios/waiting_payments.toml',
   'scenarios/long_node_outage.toml', 'scenarios/long_processor_outage.toml', 'scenarios/payment_responses_lost.toml',
   'scenarios/placed_checkouts_crash.toml', 'scenarios/placed_checkouts_failover.toml',
+  'scenarios/placed_checkout_isolated.toml', 'scenarios/region_promote_lagging.toml',
   'scenarios/cluster_isolated_checkout.toml', 'scenarios/crash_before_fsync.toml', 'scenarios/lost_log_tail.toml',
   'scenarios/cancel_under_overload.toml', 'scenarios/cluster_long_tail.toml', 'scenarios/stalled_checkout.toml',
   'scenarios/region_loses_cancellation.toml',

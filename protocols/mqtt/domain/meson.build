@@ -15,7 +15,8 @@ sources = mqtt_packet_sources + files(
   'views/relay.cpp', 'views/row_models.cpp',
 )
 sim_sources = files('sim/hosted_server.cpp', 'sim/mqtt_workload.cpp', 'sim/mutants.cpp', 'sim/playbook.cpp', 'sim/simulated_client.cpp')
-scenarios = files('scenarios/mqtt_announcements.toml', 'scenarios/mqtt_journal_gap.toml', 'scenarios/mqtt_lossy_clients.toml',
+scenarios = files('scenarios/mqtt_exchange_crashes.toml',
+  'scenarios/mqtt_announcements.toml', 'scenarios/mqtt_journal_gap.toml', 'scenarios/mqtt_lossy_clients.toml',
   'scenarios/mqtt_node_loss.toml', 'scenarios/mqtt_partitions.toml', 'scenarios/mqtt_stored_queues.toml',
   'scenarios/mqtt_swept_rows.toml')
 tests = files('tests/decision_test.cpp', 'tests/filters_test.cpp', 'tests/packets_test.cpp')

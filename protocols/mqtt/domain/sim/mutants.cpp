@@ -20,7 +20,7 @@ std::vector<sim::mutant> broker_mutants() {
       {"mqtt-pubrec-not-stored",
        "A QoS 2 message is sent again after its PUBREL.",
        "mqtt_once",
-       {"mqtt_lossy_clients"}},
+       {"mqtt_exchange_crashes"}},
       {"mqtt-shared-message-not-returned",
        "A member of a shared subscription takes its unacknowledged messages with it.",
        "mqtt_delivered",

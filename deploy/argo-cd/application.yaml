@@ -11,11 +11,11 @@ spec:
   source:
     repoURL: https://git.example/ops/bitvelocity.git
     # A tag, not a branch: a change to the chart can restart every node.
-    targetRevision: v0.3.0
+    targetRevision: v0.4.0
     path: deploy/helm/bitvelocity
     helm:
       valuesObject:
-        image: registry.example/bitvelocity:0.3.0
+        image: registry.example/bitvelocity:0.4.0
         partition: 0
         cluster: {copies: replicas}
         auth: {url: "https://shop.example"}

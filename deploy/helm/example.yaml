@@ -142,7 +142,7 @@ spec:
       initContainers:
         # Never overwrite the node's key file: that would restore the keys of erased users.
         - name: keys
-          image: "registry.example/bitvelocity:0.3.0"
+          image: "registry.example/bitvelocity:0.4.0"
           resources:
             requests:
               cpu: "1"
@@ -165,7 +165,7 @@ spec:
             - {name: access, mountPath: /run/secrets/access, readOnly: true}
       containers:
         - name: node
-          image: "registry.example/bitvelocity:0.3.0"
+          image: "registry.example/bitvelocity:0.4.0"
           resources:
             requests:
               cpu: "1"

@@ -54,6 +54,13 @@ rocksdb::DBOptions common_options(rocksdb::Env* env) {
   return options;
 }
 
+/// Data directories and backups must open with any supported RocksDB, and 7.8 cannot read the default format of 9.10.
+rocksdb::BlockBasedTableOptions portable_table_options() {
+  rocksdb::BlockBasedTableOptions table;
+  table.format_version = 5;
+  return table;
+}
+
 }  // namespace
 
 rocksdb::DBOptions log_database_options(rocksdb::Env* env, bool read_only) {
@@ -83,7 +90,7 @@ rocksdb::ColumnFamilyOptions batch_family_options() {
   options.blob_file_size = 256 * mib;
   // Files of keys are tiny; merging them early buys nothing.
   options.level0_file_num_compaction_trigger = 8;
-  rocksdb::BlockBasedTableOptions table;
+  auto table = portable_table_options();
   table.block_cache = rocksdb::NewLRUCache(8 * mib);
   options.table_factory.reset(rocksdb::NewBlockBasedTableFactory(table));
   return options;
@@ -94,6 +101,7 @@ rocksdb::ColumnFamilyOptions meta_family_options() {
   use_own_memtable(options);
   options.write_buffer_size = 4 * mib;
   options.compression = rocksdb::kLZ4Compression;
+  options.table_factory.reset(rocksdb::NewBlockBasedTableFactory(portable_table_options()));
   return options;
 }
 
@@ -112,7 +120,7 @@ rocksdb::Options derived_database_options(rocksdb::Env* env) {
   // As the filter of the files, below.
   options.memtable_whole_key_filtering = true;
   options.memtable_prefix_bloom_size_ratio = 0.02;
-  rocksdb::BlockBasedTableOptions table;
+  auto table = portable_table_options();
   table.block_cache = rocksdb::NewLRUCache(64 * mib);
   // A command for a new entity asks for keys that don't exist; the filter answers without reading.
   table.filter_policy.reset(rocksdb::NewBloomFilterPolicy(10));

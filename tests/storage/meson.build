@@ -11,4 +11,5 @@ unit_tests += {'storage': {'program': 'storage', 'suite': 'storage', 'timeout': 
     'rocks/rocks_journal_inline_test.cpp', 'rocks/rocks_journal_test.cpp', 'rocks/rocks_store_test.cpp',
     'compaction/block_test.cpp', 'compaction/ranges_test.cpp', 'rocks/compactor_test.cpp', 'rocks/drop_shard_test.cpp',
     'directory/opening_rules_test.cpp', 'usage/log_sample_test.cpp', 'rocks/files/inventory_test.cpp',
+    'rocks/options_test.cpp',
     'rocks/memtable/memtable_test.cpp', 'rocks/files/crc32c_test.cpp', 'rocks/files/rewrite_test.cpp', 'rocks/files/wal_test.cpp')}}

@@ -1,7 +1,6 @@
 #include "tools/server/lua/defined/lua_aggregate.hpp"
 
 #include <algorithm>
-#include <lua.hpp>
 #include <optional>
 #include <utility>
 
@@ -12,6 +11,7 @@
 #include "tools/server/lua/defined/core/messages.hpp"
 #include "tools/server/lua/defined/core/pure_functions.hpp"
 #include "tools/server/lua/defined/core/script_log.hpp"
+#include "tools/server/lua/interpreter/sandbox/lua_api.hpp"
 #include "tools/server/lua/interpreter/values/names.hpp"
 #include "tools/server/lua/interpreter/values/values.hpp"
 

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <lua.hpp>
 #include <set>
 #include <utility>
 
@@ -14,6 +13,7 @@
 #include "tools/server/lua/defined/sagas/lua_saga.hpp"
 #include "tools/server/lua/interpreter/convert.hpp"
 #include "tools/server/lua/interpreter/definition.hpp"
+#include "tools/server/lua/interpreter/sandbox/lua_api.hpp"
 #include "tools/server/lua/interpreter/sandbox/sandbox.hpp"
 #include "tools/server/lua/interpreter/sources/modules.hpp"
 #include "tools/server/lua/interpreter/values/helpers.hpp"

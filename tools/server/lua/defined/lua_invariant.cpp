@@ -1,6 +1,5 @@
 #include "tools/server/lua/defined/lua_invariant.hpp"
 
-#include <lua.hpp>
 #include <utility>
 
 #include "sim/plan/public_playbook.hpp"
@@ -8,6 +7,7 @@
 #include "tools/server/lua/defined/core/messages.hpp"
 #include "tools/server/lua/defined/core/pure_functions.hpp"
 #include "tools/server/lua/defined/system_invariant.hpp"
+#include "tools/server/lua/interpreter/sandbox/lua_api.hpp"
 
 namespace bv::repl {
 namespace {

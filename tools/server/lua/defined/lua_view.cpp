@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <boost/json/serialize.hpp>
-#include <lua.hpp>
 #include <utility>
 
 #include "base/hash.hpp"
@@ -17,6 +16,7 @@
 #include "tools/server/lua/defined/core/script_log.hpp"
 #include "tools/server/lua/defined/view_rows.hpp"
 #include "tools/server/lua/interpreter/convert.hpp"
+#include "tools/server/lua/interpreter/sandbox/lua_api.hpp"
 
 namespace bv::repl {
 namespace {

@@ -2,10 +2,10 @@
 
 #include <bit>
 #include <cmath>
-#include <lua.hpp>
 
 #include "runtime/common/listing.hpp"
 #include "tools/server/lua/interpreter/sandbox/errors.hpp"
+#include "tools/server/lua/interpreter/sandbox/lua_api.hpp"
 #include "tools/server/lua/interpreter/values/values.hpp"
 
 namespace bv::repl {

@@ -2,12 +2,12 @@
 
 #include <algorithm>
 #include <limits>
-#include <lua.hpp>
 
 #include "runtime/common/listing.hpp"
 #include "tools/server/lua/defined/core/messages.hpp"
 #include "tools/server/lua/defined/row_keys.hpp"
 #include "tools/server/lua/interpreter/convert.hpp"
+#include "tools/server/lua/interpreter/sandbox/lua_api.hpp"
 #include "tools/server/lua/interpreter/sandbox/machine.hpp"
 
 namespace bv::repl {

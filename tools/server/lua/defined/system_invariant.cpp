@@ -1,7 +1,6 @@
 #include "tools/server/lua/defined/system_invariant.hpp"
 
 #include <algorithm>
-#include <lua.hpp>
 #include <map>
 #include <utility>
 
@@ -12,6 +11,7 @@
 #include "tools/server/lua/defined/core/contract_writer.hpp"
 #include "tools/server/lua/defined/core/pure_functions.hpp"
 #include "tools/server/lua/interpreter/convert.hpp"
+#include "tools/server/lua/interpreter/sandbox/lua_api.hpp"
 #include "tools/server/lua/interpreter/values/json_codec.hpp"
 #include "tools/server/lua/interpreter/values/values.hpp"
 

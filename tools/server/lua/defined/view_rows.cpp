@@ -1,7 +1,6 @@
 #include "tools/server/lua/defined/view_rows.hpp"
 
 #include <bitvelocity/rows.hpp>
-#include <lua.hpp>
 
 #include "runtime/common/calendar.hpp"
 #include "tools/server/lua/defined/core/messages.hpp"
@@ -9,6 +8,7 @@
 #include "tools/server/lua/defined/row_scans.hpp"
 #include "tools/server/lua/interpreter/convert.hpp"
 #include "tools/server/lua/interpreter/sandbox/functions.hpp"
+#include "tools/server/lua/interpreter/sandbox/lua_api.hpp"
 #include "tools/server/lua/interpreter/sandbox/machine.hpp"
 #include "tools/server/lua/interpreter/values/values.hpp"
 

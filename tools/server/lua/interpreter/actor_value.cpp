@@ -1,7 +1,8 @@
 #include "tools/server/lua/interpreter/actor_value.hpp"
 
-#include <lua.hpp>
 #include <new>
+
+#include "tools/server/lua/interpreter/sandbox/lua_api.hpp"
 
 namespace bv::repl {
 

@@ -1,6 +1,5 @@
 // Commands, states and histories of actors, by the reflection data of their contracts.
 #include <cstdio>
-#include <lua.hpp>
 #include <utility>
 
 #include "base/schema/json/json.hpp"
@@ -14,6 +13,7 @@
 #include "tools/server/lua/interpreter/library.hpp"
 #include "tools/server/lua/interpreter/patience.hpp"
 #include "tools/server/lua/interpreter/sandbox/functions.hpp"
+#include "tools/server/lua/interpreter/sandbox/lua_api.hpp"
 
 namespace bv::repl {
 namespace {

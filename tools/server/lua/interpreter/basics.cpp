@@ -1,13 +1,13 @@
 // What prelude.lua needs besides actors: errors, printing, a clock.
 #include <boost/json/serialize.hpp>
 #include <chrono>
-#include <lua.hpp>
 
 #include "sagas/engine/call.hpp"
 #include "tools/server/lua/interpreter/convert.hpp"
 #include "tools/server/lua/interpreter/library.hpp"
 #include "tools/server/lua/interpreter/sandbox/errors.hpp"
 #include "tools/server/lua/interpreter/sandbox/functions.hpp"
+#include "tools/server/lua/interpreter/sandbox/lua_api.hpp"
 #include "tools/server/lua/interpreter/sandbox/prelude.hpp"
 #include "tools/server/lua/interpreter/sandbox/sandbox.hpp"
 #include "tools/server/lua/interpreter/values/helpers.hpp"

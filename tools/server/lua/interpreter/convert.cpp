@@ -6,7 +6,6 @@
 #include <boost/json/serialize.hpp>
 #include <charconv>
 #include <cmath>
-#include <lua.hpp>
 #include <optional>
 #include <utility>
 #include <vector>
@@ -15,6 +14,7 @@
 #include "base/schema/validation.hpp"
 #include "tools/server/lua/interpreter/actor_value.hpp"
 #include "tools/server/lua/interpreter/sandbox/errors.hpp"
+#include "tools/server/lua/interpreter/sandbox/lua_api.hpp"
 #include "tools/server/lua/interpreter/sandbox/machine.hpp"
 #include "tools/server/lua/interpreter/values/values.hpp"
 

@@ -3,7 +3,6 @@
 
 #include <algorithm>
 #include <array>
-#include <lua.hpp>
 #include <map>
 
 #include "base/schema/nearest.hpp"
@@ -11,6 +10,7 @@
 #include "tools/server/lua/interpreter/library.hpp"
 #include "tools/server/lua/interpreter/sandbox/errors.hpp"
 #include "tools/server/lua/interpreter/sandbox/functions.hpp"
+#include "tools/server/lua/interpreter/sandbox/lua_api.hpp"
 #include "tools/server/lua/interpreter/values/json_codec.hpp"
 #include "tools/server/lua/interpreter/values/values.hpp"
 

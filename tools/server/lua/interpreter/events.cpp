@@ -1,5 +1,4 @@
 // Events for scripts: streams of them, and changes of one entity that is waited for.
-#include <lua.hpp>
 #include <new>
 
 #include "base/schema/json/envelope.hpp"
@@ -12,6 +11,7 @@
 #include "tools/server/lua/interpreter/library.hpp"
 #include "tools/server/lua/interpreter/sandbox/errors.hpp"
 #include "tools/server/lua/interpreter/sandbox/functions.hpp"
+#include "tools/server/lua/interpreter/sandbox/lua_api.hpp"
 #include "tools/server/lua/interpreter/values/values.hpp"
 
 namespace bv::repl {

@@ -1,10 +1,10 @@
 // Functions that whoever opens a session gives to its scripts.
 #include <boost/json.hpp>
-#include <lua.hpp>
 
 #include "tools/server/lua/interpreter/convert.hpp"
 #include "tools/server/lua/interpreter/library.hpp"
 #include "tools/server/lua/interpreter/sandbox/errors.hpp"
+#include "tools/server/lua/interpreter/sandbox/lua_api.hpp"
 #include "tools/server/lua/interpreter/sandbox/sandbox.hpp"
 
 namespace bv::repl {

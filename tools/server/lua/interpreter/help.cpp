@@ -1,12 +1,12 @@
 // What the contracts say of their types, for help().
 #include <algorithm>
-#include <lua.hpp>
 
 #include "base/schema/contract_builder.hpp"
 #include "tools/server/lua/interpreter/convert.hpp"
 #include "tools/server/lua/interpreter/library.hpp"
 #include "tools/server/lua/interpreter/sandbox/errors.hpp"
 #include "tools/server/lua/interpreter/sandbox/functions.hpp"
+#include "tools/server/lua/interpreter/sandbox/lua_api.hpp"
 
 namespace bv::repl {
 namespace {

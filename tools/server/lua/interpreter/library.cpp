@@ -1,12 +1,12 @@
 #include "tools/server/lua/interpreter/library.hpp"
 
 #include <algorithm>
-#include <lua.hpp>
 #include <random>
 
 #include "base/hash.hpp"
 #include "tools/server/lua/interpreter/event_stream.hpp"
 #include "tools/server/lua/interpreter/sandbox/errors.hpp"
+#include "tools/server/lua/interpreter/sandbox/lua_api.hpp"
 
 namespace bv::repl {
 namespace {

@@ -1,6 +1,5 @@
 // Queries by their names, and how the cluster stands.
 #include <algorithm>
-#include <lua.hpp>
 
 #include "base/schema/json/json.hpp"
 #include "tools/server/lua/interpreter/convert.hpp"
@@ -8,6 +7,7 @@
 #include "tools/server/lua/interpreter/patience.hpp"
 #include "tools/server/lua/interpreter/sandbox/errors.hpp"
 #include "tools/server/lua/interpreter/sandbox/functions.hpp"
+#include "tools/server/lua/interpreter/sandbox/lua_api.hpp"
 
 namespace bv::repl {
 namespace {

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <lua.hpp>
 #include <utility>
 
 #include "base/assert.hpp"
@@ -10,6 +9,7 @@
 #include "tools/server/lua/interpreter/event_stream.hpp"
 #include "tools/server/lua/interpreter/library.hpp"
 #include "tools/server/lua/interpreter/sandbox/errors.hpp"
+#include "tools/server/lua/interpreter/sandbox/lua_api.hpp"
 #include "tools/server/lua/interpreter/sandbox/prelude.hpp"
 #include "tools/server/lua/interpreter/sandbox/sandbox.hpp"
 #include "tools/server/lua/interpreter/sources/modules.hpp"

@@ -1,9 +1,9 @@
 #include "tools/server/lua/interpreter/tasks.hpp"
 
 #include <algorithm>
-#include <lua.hpp>
 #include <utility>
 
+#include "tools/server/lua/interpreter/sandbox/lua_api.hpp"
 #include "tools/server/lua/interpreter/sandbox/machine.hpp"
 #include "tools/server/lua/session.hpp"
 

@@ -1,10 +1,10 @@
 // An entity under test is its encoded state, which testing.lua holds and passes as the second argument. nil is the
 // initial state.
-#include <lua.hpp>
 
 #include "base/hash.hpp"
 #include "runtime/user_code.hpp"
 #include "tools/server/lua/interpreter/sandbox/functions.hpp"
+#include "tools/server/lua/interpreter/sandbox/lua_api.hpp"
 #include "tools/server/lua/interpreter/values/values.hpp"
 #include "tools/server/lua/testing/subjects.hpp"
 

@@ -1,11 +1,10 @@
-#include <lua.hpp>
-
 #include "base/schema/contract_builder.hpp"
 #include "base/schema/json/json.hpp"
 #include "runtime/user_code.hpp"
 #include "tools/server/lua/defined/definitions.hpp"
 #include "tools/server/lua/interpreter/convert.hpp"
 #include "tools/server/lua/interpreter/sandbox/functions.hpp"
+#include "tools/server/lua/interpreter/sandbox/lua_api.hpp"
 #include "tools/server/lua/testing/subjects.hpp"
 
 namespace bv::repl {

@@ -1,12 +1,12 @@
 #include "tools/server/lua/testing/subjects.hpp"
 
-#include <lua.hpp>
 #include <utility>
 
 #include "base/schema/contract_builder.hpp"
 #include "base/schema/nearest.hpp"
 #include "runtime/entities/upcast.hpp"
 #include "tools/server/lua/defined/definitions.hpp"
+#include "tools/server/lua/interpreter/sandbox/lua_api.hpp"
 #include "tools/server/lua/interpreter/values/names.hpp"
 #include "tools/server/lua/interpreter/values/values.hpp"
 

@@ -1,12 +1,12 @@
 #include "tools/server/lua/testing/test_file.hpp"
 
-#include <lua.hpp>
 #include <utility>
 
 #include "tools/server/lua/defined/core/pure_functions.hpp"
 #include "tools/server/lua/defined/core/script_log.hpp"
 #include "tools/server/lua/interpreter/library.hpp"
 #include "tools/server/lua/interpreter/sandbox/functions.hpp"
+#include "tools/server/lua/interpreter/sandbox/lua_api.hpp"
 #include "tools/server/lua/interpreter/sandbox/sandbox.hpp"
 #include "tools/server/lua/interpreter/sources/modules.hpp"
 #include "tools/server/lua/interpreter/values/names.hpp"

@@ -1,6 +1,5 @@
 #include <algorithm>
 #include <array>
-#include <lua.hpp>
 #include <stdexcept>
 
 #include "base/schema/json/json.hpp"
@@ -8,6 +7,7 @@
 #include "sagas/engine/workflow/replay.hpp"
 #include "tools/server/lua/defined/sagas/arguments.hpp"
 #include "tools/server/lua/interpreter/sandbox/functions.hpp"
+#include "tools/server/lua/interpreter/sandbox/lua_api.hpp"
 #include "tools/server/lua/interpreter/values/json_codec.hpp"
 #include "tools/server/lua/interpreter/values/values.hpp"
 #include "tools/server/lua/testing/subjects.hpp"

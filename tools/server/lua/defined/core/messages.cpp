@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <boost/json/value.hpp>
-#include <lua.hpp>
 
 #include "base/schema/contract_builder.hpp"
 #include "base/schema/json/json.hpp"
@@ -13,6 +12,7 @@
 #include "base/text/split.hpp"
 #include "tools/server/lua/defined/core/contract_writer.hpp"
 #include "tools/server/lua/interpreter/convert.hpp"
+#include "tools/server/lua/interpreter/sandbox/lua_api.hpp"
 #include "tools/server/lua/interpreter/sandbox/machine.hpp"
 #include "tools/server/lua/interpreter/values/values.hpp"
 

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <cctype>
 #include <charconv>
-#include <lua.hpp>
 #include <utility>
 
 #include "base/hash.hpp"
@@ -16,6 +15,7 @@
 #include "tools/server/lua/defined/core/script_log.hpp"
 #include "tools/server/lua/interpreter/captured.hpp"
 #include "tools/server/lua/interpreter/sandbox/errors.hpp"
+#include "tools/server/lua/interpreter/sandbox/lua_api.hpp"
 #include "tools/server/lua/interpreter/sandbox/sandbox.hpp"
 #include "tools/server/lua/interpreter/sources/variables.hpp"
 #include "tools/server/lua/interpreter/values/helpers.hpp"

@@ -4,7 +4,6 @@
 #include <boost/json/serialize.hpp>
 #include <chrono>
 #include <cstdio>
-#include <lua.hpp>
 #include <memory>
 #include <mutex>
 #include <utility>
@@ -12,6 +11,7 @@
 #include "base/config/texts.hpp"
 #include "tools/server/lua/interpreter/convert.hpp"
 #include "tools/server/lua/interpreter/sandbox/errors.hpp"
+#include "tools/server/lua/interpreter/sandbox/lua_api.hpp"
 #include "tools/server/lua/interpreter/sandbox/machine.hpp"
 
 namespace bv::repl {

@@ -2,12 +2,12 @@
 
 #include <algorithm>
 #include <boost/json/value.hpp>
-#include <lua.hpp>
 #include <utility>
 
 #include "base/schema/validation.hpp"
 #include "tools/server/lua/defined/core/contract_writer.hpp"
 #include "tools/server/lua/interpreter/sandbox/errors.hpp"
+#include "tools/server/lua/interpreter/sandbox/lua_api.hpp"
 #include "tools/server/lua/interpreter/sandbox/machine.hpp"
 #include "tools/server/lua/interpreter/values/json_codec.hpp"
 

@@ -1,9 +1,8 @@
-#include <lua.hpp>
-
 #include "base/schema/tombstone.hpp"
 #include "sagas/engine/http/http_call.hpp"
 #include "tools/server/lua/defined/sagas/calls.hpp"
 #include "tools/server/lua/interpreter/sandbox/functions.hpp"
+#include "tools/server/lua/interpreter/sandbox/lua_api.hpp"
 #include "tools/server/lua/interpreter/values/json_codec.hpp"
 
 namespace bv::repl {

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <array>
 #include <boost/json/serialize.hpp>
-#include <lua.hpp>
 #include <utility>
 
 #include "base/schema/contract_builder.hpp"
@@ -15,6 +14,7 @@
 #include "tools/server/lua/defined/sagas/start_options.hpp"
 #include "tools/server/lua/interpreter/convert.hpp"
 #include "tools/server/lua/interpreter/sandbox/functions.hpp"
+#include "tools/server/lua/interpreter/sandbox/lua_api.hpp"
 #include "tools/server/lua/interpreter/sandbox/machine.hpp"
 #include "tools/server/lua/interpreter/values/helpers.hpp"
 #include "tools/server/lua/interpreter/values/json_codec.hpp"

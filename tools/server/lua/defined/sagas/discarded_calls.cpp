@@ -3,8 +3,8 @@
 #include <re2/re2.h>
 
 #include <algorithm>
-#include <lua.hpp>
 
+#include "tools/server/lua/interpreter/sandbox/lua_api.hpp"
 #include "tools/server/lua/interpreter/sandbox/machine.hpp"
 #include "tools/server/lua/interpreter/sandbox/sandbox.hpp"
 

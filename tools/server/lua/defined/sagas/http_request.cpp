@@ -2,11 +2,11 @@
 
 #include <algorithm>
 #include <array>
-#include <lua.hpp>
 #include <utility>
 
 #include "tools/server/lua/defined/sagas/arguments.hpp"
 #include "tools/server/lua/interpreter/sandbox/errors.hpp"
+#include "tools/server/lua/interpreter/sandbox/lua_api.hpp"
 #include "tools/server/lua/interpreter/values/json_codec.hpp"
 #include "tools/server/lua/interpreter/values/values.hpp"
 

@@ -1,7 +1,6 @@
 #include "tools/server/lua/defined/sagas/lua_saga.hpp"
 
 #include <boost/json/value.hpp>
-#include <lua.hpp>
 #include <utility>
 
 #include "base/schema/json/json.hpp"
@@ -12,6 +11,7 @@
 #include "tools/server/lua/defined/sagas/start_options.hpp"
 #include "tools/server/lua/defined/sagas/step_list.hpp"
 #include "tools/server/lua/defined/sagas/workflow_run.hpp"
+#include "tools/server/lua/interpreter/sandbox/lua_api.hpp"
 
 namespace bv::repl {
 namespace {

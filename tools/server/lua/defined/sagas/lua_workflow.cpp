@@ -4,7 +4,6 @@
 #include "tools/server/lua/defined/sagas/lua_workflow.hpp"
 
 #include <array>
-#include <lua.hpp>
 #include <mutex>
 #include <set>
 #include <utility>
@@ -14,6 +13,7 @@
 #include "tools/server/lua/defined/sagas/arguments.hpp"
 #include "tools/server/lua/defined/sagas/workflow_run.hpp"
 #include "tools/server/lua/interpreter/convert.hpp"
+#include "tools/server/lua/interpreter/sandbox/lua_api.hpp"
 
 namespace bv::repl {
 namespace {

@@ -2,10 +2,10 @@
 
 #include <algorithm>
 #include <array>
-#include <lua.hpp>
 
 #include "tools/server/lua/defined/sagas/arguments.hpp"
 #include "tools/server/lua/interpreter/sandbox/errors.hpp"
+#include "tools/server/lua/interpreter/sandbox/lua_api.hpp"
 
 namespace bv::repl {
 namespace {

@@ -1,7 +1,6 @@
 #include "tools/server/lua/defined/sagas/step_list.hpp"
 
 #include <algorithm>
-#include <lua.hpp>
 #include <utility>
 
 #include "tools/server/lua/defined/core/declared_values.hpp"
@@ -9,6 +8,7 @@
 #include "tools/server/lua/defined/sagas/arguments.hpp"
 #include "tools/server/lua/defined/sagas/step_options.hpp"
 #include "tools/server/lua/interpreter/convert.hpp"
+#include "tools/server/lua/interpreter/sandbox/lua_api.hpp"
 
 namespace bv::repl {
 namespace {

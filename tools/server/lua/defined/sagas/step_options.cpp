@@ -1,10 +1,10 @@
 #include "tools/server/lua/defined/sagas/step_options.hpp"
 
 #include <algorithm>
-#include <lua.hpp>
 
 #include "tools/server/lua/defined/sagas/arguments.hpp"
 #include "tools/server/lua/defined/sagas/calls.hpp"
+#include "tools/server/lua/interpreter/sandbox/lua_api.hpp"
 #include "tools/server/lua/interpreter/values/values.hpp"
 
 namespace bv::repl {

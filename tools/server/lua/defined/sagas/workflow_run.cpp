@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <lua.hpp>
 #include <utility>
 
 #include "base/schema/nearest.hpp"
@@ -10,6 +9,7 @@
 #include "tools/server/lua/defined/sagas/step_options.hpp"
 #include "tools/server/lua/defined/sagas/workflow_updates.hpp"
 #include "tools/server/lua/interpreter/sandbox/functions.hpp"
+#include "tools/server/lua/interpreter/sandbox/lua_api.hpp"
 #include "tools/server/lua/interpreter/values/json_codec.hpp"
 #include "tools/server/lua/interpreter/values/values.hpp"
 

@@ -1,12 +1,12 @@
 #include "tools/server/lua/defined/sagas/workflow_updates.hpp"
 
-#include <lua.hpp>
 #include <string>
 #include <utility>
 
 #include "tools/server/lua/defined/sagas/arguments.hpp"
 #include "tools/server/lua/defined/sagas/workflow_run.hpp"
 #include "tools/server/lua/interpreter/sandbox/errors.hpp"
+#include "tools/server/lua/interpreter/sandbox/lua_api.hpp"
 #include "tools/server/lua/interpreter/values/json_codec.hpp"
 #include "tools/server/lua/interpreter/values/values.hpp"
 

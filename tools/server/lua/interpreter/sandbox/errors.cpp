@@ -1,9 +1,10 @@
 #include "tools/server/lua/interpreter/sandbox/errors.hpp"
 
 #include <cstdlib>
-#include <lua.hpp>
 #include <string>
 #include <utility>
+
+#include "tools/server/lua/interpreter/sandbox/lua_api.hpp"
 
 namespace bv::repl {
 namespace {

@@ -1,6 +1,6 @@
 #include "tools/server/lua/interpreter/sandbox/functions.hpp"
 
-#include <lua.hpp>
+#include "tools/server/lua/interpreter/sandbox/lua_api.hpp"
 
 namespace bv::repl {
 

@@ -1,10 +1,10 @@
 #include "tools/server/lua/interpreter/sandbox/library_costs.hpp"
 
 #include <algorithm>
-#include <lua.hpp>
 #include <optional>
 
 #include "tools/server/lua/interpreter/sandbox/errors.hpp"
+#include "tools/server/lua/interpreter/sandbox/lua_api.hpp"
 #include "tools/server/lua/interpreter/sandbox/machine.hpp"
 
 namespace bv::repl {

@@ -1,12 +1,12 @@
 #include "tools/server/lua/interpreter/sandbox/sandbox.hpp"
 
-#include <lua.hpp>
 #include <string>
 #include <utility>
 
 #include "tools/server/lua/interpreter/sandbox/errors.hpp"
 #include "tools/server/lua/interpreter/sandbox/functions.hpp"
 #include "tools/server/lua/interpreter/sandbox/library_costs.hpp"
+#include "tools/server/lua/interpreter/sandbox/lua_api.hpp"
 #include "tools/server/lua/interpreter/sandbox/machine.hpp"
 #include "tools/server/lua/interpreter/sandbox/prelude.hpp"
 #include "tools/server/lua/interpreter/sandbox/strings.hpp"

@@ -1,10 +1,9 @@
 // find, match, gmatch and gsub as §6.4 of Lua's manual has them, on patterns that can be stopped.
 #include <string.h>  // memmem, which std::string_view has no match for: it is linear
 
-#include <lua.hpp>
-
 #include "tools/server/lua/interpreter/sandbox/errors.hpp"
 #include "tools/server/lua/interpreter/sandbox/functions.hpp"
+#include "tools/server/lua/interpreter/sandbox/lua_api.hpp"
 #include "tools/server/lua/interpreter/sandbox/machine.hpp"
 #include "tools/server/lua/interpreter/sandbox/strings.hpp"
 

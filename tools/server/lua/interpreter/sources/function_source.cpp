@@ -3,8 +3,8 @@
 #include "tools/server/lua/interpreter/sources/function_source.hpp"
 
 #include <algorithm>
-#include <lua.hpp>
 
+#include "tools/server/lua/interpreter/sandbox/lua_api.hpp"
 #include "tools/server/lua/interpreter/sandbox/machine.hpp"
 #include "tools/server/lua/interpreter/sandbox/sandbox.hpp"
 

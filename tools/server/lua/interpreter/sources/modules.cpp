@@ -4,11 +4,11 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <lua.hpp>
 #include <utility>
 
 #include "base/text/text_file.hpp"
 #include "tools/server/lua/interpreter/sandbox/errors.hpp"
+#include "tools/server/lua/interpreter/sandbox/lua_api.hpp"
 #include "tools/server/lua/interpreter/sandbox/sandbox.hpp"
 #include "tools/server/lua/interpreter/values/helpers.hpp"
 

@@ -1,7 +1,5 @@
 #include "tools/server/lua/interpreter/values/helpers.hpp"
 
-#include <lua.hpp>
-
 #include "base/probes/probe.hpp"
 #include "base/schema/valid_text.hpp"
 #include "base/schema/validation.hpp"
@@ -9,6 +7,7 @@
 #include "runtime/common/text.hpp"
 #include "tools/server/lua/interpreter/sandbox/errors.hpp"
 #include "tools/server/lua/interpreter/sandbox/functions.hpp"
+#include "tools/server/lua/interpreter/sandbox/lua_api.hpp"
 #include "tools/server/lua/interpreter/sandbox/machine.hpp"
 #include "tools/server/lua/interpreter/values/dates.hpp"
 #include "tools/server/lua/interpreter/values/json_codec.hpp"

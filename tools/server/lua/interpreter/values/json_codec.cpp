@@ -4,7 +4,6 @@
 #include <array>
 #include <charconv>
 #include <cmath>
-#include <lua.hpp>
 #include <vector>
 
 #include "base/schema/json/json.hpp"
@@ -12,6 +11,7 @@
 #include "runtime/common/currency.hpp"
 #include "tools/server/lua/interpreter/sandbox/errors.hpp"
 #include "tools/server/lua/interpreter/sandbox/functions.hpp"
+#include "tools/server/lua/interpreter/sandbox/lua_api.hpp"
 #include "tools/server/lua/interpreter/sandbox/machine.hpp"
 #include "tools/server/lua/interpreter/values/names.hpp"
 #include "tools/server/lua/interpreter/values/values.hpp"

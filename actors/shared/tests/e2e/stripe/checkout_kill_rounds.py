@@ -8,6 +8,9 @@ while checkouts are in flight, and every second one at the moment when the provi
 - the provider has taken the total of each paid order once, and holds or keeps nothing for any other
 
     PYTHONPATH=tests/e2e actors/shared/tests/e2e/stripe/checkout_kill_rounds.py --nodes 3 --kills 100 --seed 7
+
+With `--other PROGRAM`, such as a build for another Debian release, the second node starts with that program. Every killed node then
+restarts on its data with the program that it did not run before.
 """
 import argparse
 import itertools
@@ -34,8 +37,8 @@ ORDERS_BETWEEN_KILLS_MAX = 16
 
 
 class Rounds:
-    def __init__(self, nodes: list[Node], stripe: double.Stripe, seed: int) -> None:
-        self.nodes, self.stripe, self.seed = nodes, stripe, seed
+    def __init__(self, nodes: list[Node], stripe: double.Stripe, seed: int, other_program: Path | None) -> None:
+        self.nodes, self.stripe, self.seed, self.other_program = nodes, stripe, seed, other_program
         self.orders: list[str] = []  # acknowledged; the cart has the same name
         self.declined: set[str] = set()
         self.stopping, self.serving = threading.Event(), threading.Event()
@@ -119,6 +122,7 @@ class Rounds:
             pause(chance.uniform(0, 0.01))
             node = chance.choice(self.nodes)
             self.kill(node, at_provider_request=number % 2 == 0)
+            node.program = None if node.program else self.other_program
             node.start()
             print(f"kill {number}: {len(self.orders)} orders so far", flush=True)
 
@@ -167,6 +171,7 @@ def main() -> int:
     parser.add_argument("--nodes", type=int, choices=(1, 3), default=1)
     parser.add_argument("--kills", type=int, default=100)
     parser.add_argument("--seed", type=int, default=1)
+    parser.add_argument("--other", type=Path, metavar="PROGRAM")
     options = parser.parse_args()
     with temporary_folder() as folder, ExitStack() as stack:
         stripe = stack.enter_context(closing(double.Stripe()))
@@ -175,6 +180,8 @@ def main() -> int:
         key_file.write_text(double.KEY)
         cluster = Cluster(folder, settings=hosting("shop")) if options.nodes == 3 else None
         nodes = list(cluster.nodes.values()) if cluster else [Node(Path(folder) / "node", hosting("shop"))]
+        if cluster:
+            nodes[1].program = options.other
         for node, port in zip(nodes, free_ports(len(nodes))):
             node.settings.update({"BV_NODE_SAMPLE_DATA": "false", "BV_STRIPE_ENABLED": "true", "BV_STRIPE_URL": stripe.url,
                                   "BV_STRIPE_KEY": f"file:{key_file}", "BV_STRIPE_WEBHOOK_SECRET": "env:SIGNED_WITH",
@@ -182,7 +189,7 @@ def main() -> int:
             stack.enter_context(closing(node)).spawn()
         for node in nodes:
             node.wait_until_ready()
-        rounds = Rounds(nodes, stripe, options.seed)
+        rounds = Rounds(nodes, stripe, options.seed, options.other)
         rounds.run(options.kills)
         problems = rounds.problems_at(nodes[0])
         if cluster:

@@ -155,7 +155,7 @@ void shard_member::deliver(request_forwarder::request what) {
     if (const auto known = place_.links.features().check_id(command->request.entity.id()); !known)
       return elsewhere_.refuse(std::move(what), known.error());
   if (replica_.serving()) return serve(std::move(what));
-  if (command && command->own_tenure && !mutated("own-call-outlives-tenure")) {
+  if (command && command->own_tenure) {
     around_.measured.in_flight.add(-1);  // its sender ends with the tenure, and the next leader repeats the call
     return;
   }

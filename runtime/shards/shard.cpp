@@ -66,7 +66,7 @@ const aggregate_type* shard::type_of(const entity_key& who) const {
 }
 
 void shard::deliver(admitted_command&& command) {
-  if (command.own_tenure && command.own_tenure != tenure_ && !mutated("own-call-outlives-tenure")) {
+  if (command.own_tenure && command.own_tenure != tenure_) {
     around_.measured.in_flight.add(-1);  // its sender is gone, and its cause may be lost
     return;
   }

@@ -17,12 +17,12 @@ unit_tests += {'runtime': {'program': 'runtime', 'suite': 'runtime', 'timeout': 
     'shards/shard_time_test.cpp', 'shards/shard_values_test.cpp', 'shards/shard_waits_test.cpp', 'shards/wake_schedule_test.cpp',
     'replicas/cluster_survey_test.cpp', 'replicas/delayed_actions_test.cpp', 'replicas/facts_watch_test.cpp',
     'replicas/forwarder_leaders_test.cpp', 'replicas/moved_members_test.cpp', 'replicas/heartbeat_timer_test.cpp',
-    'replicas/request_slices_test.cpp',
     'replicas/request_forwarder_test.cpp', 'replicas/shard_level_test.cpp', 'replicas/shard_links_test.cpp',
     'replicas/shard_member_test.cpp', 'replicas/shard_replica_repair_test.cpp', 'replicas/shard_replica_test.cpp',
     'replicas/shard_role_test.cpp', 'node/cluster_sight_test.cpp', 'node/copied_node_test.cpp', 'node/facts_rounds_test.cpp',
     'node/node_end_test.cpp', 'node/node_test.cpp', 'node/committed_log_test.cpp', 'node/kinds_index_test.cpp',
     'node/membership_keeper_test.cpp', 'node/scheduler_test.cpp', 'tracing/command_spans_test.cpp', 'tracing/tracer_test.cpp',
+    'turns/request_slices_test.cpp',
     'shard_of_test.cpp', 'turns/executors_test.cpp', 'turns/run_queue_test.cpp', 'turns/inline_actor_test.cpp')}}
 
 unit_tests += {'read models': {'program': 'runtime', 'suite': 'runtime', 'timeout': 120,

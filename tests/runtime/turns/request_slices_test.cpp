@@ -1,4 +1,4 @@
-#include "runtime/replicas/request_slices.hpp"
+#include "runtime/turns/request_slices.hpp"
 
 #include <doctest/doctest.h>
 

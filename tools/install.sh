@@ -133,9 +133,10 @@ fetch_k6() {
 # Prometheus server would run on this machine from then on.
 unpack_promtool() {
   if command -v promtool >/dev/null || [ -x build-promtool/promtool ]; then return 0; fi
-  local folder
+  local folder package=prometheus
+  [ "$(debian_release)" = 12 ] || package=promtool
   folder=$(mktemp -d)
-  if unpack_packages "$folder" prometheus; then
+  if unpack_packages "$folder" $package; then
     mkdir -p build-promtool
     mv "$folder/usr/bin/promtool" build-promtool/
   else

@@ -31,7 +31,6 @@ install_missing() {
     case $release:$package in
       *:npm) command -v npm >/dev/null && continue ;;  # other sources of Node bring npm inside the nodejs package
       13:libboost*) package=${package/1.81/1.83} ;;
-      13:grpc-proto) continue ;;  # Debian 13 does not have it
     esac
     dpkg-query -W -f '${db:Status-Status}' "$package" 2>/dev/null | grep -qx installed || missing+=("$package")
   done
@@ -46,12 +45,30 @@ install_missing() {
     as_root=(sudo)
   fi
   echo "installing ${#missing[@]} packages: ${missing[*]}"
-  if ! "${as_root[@]}" apt-get update -qq || ! "${as_root[@]}" env DEBIAN_FRONTEND=noninteractive apt-get install \
-      -y -qq --no-install-recommends -o Dpkg::Use-Pty=0 "${missing[@]}" >/dev/null; then
-    echo "apt-get could not install: ${missing[*]} (check the network and the sources of apt)" >&2
-    return 1
+  local folder status=0
+  folder=$(mktemp -d)
+  "${as_root[@]}" apt-get update -qq || status=1
+  if [ "$release" = 13 ] && [[ " ${missing[*]} " == *" grpc-proto "* ]]; then
+    download_grpc_proto "$folder" || status=1
+    missing=("${missing[@]/#grpc-proto/$folder/grpc-proto.deb}")
   fi
+  [ $status -ne 0 ] || "${as_root[@]}" env DEBIAN_FRONTEND=noninteractive apt-get install \
+    -y -qq --no-install-recommends -o Dpkg::Use-Pty=0 "${missing[@]}" >/dev/null || status=1
+  rm -rf "$folder"
+  [ $status -eq 0 ] || echo "apt-get could not install: ${missing[*]} (check the network and the sources of apt)" >&2
+  return $status
 }
+
+# download_grpc_proto FOLDER: Debian 13 lacks this package of .proto files, so Debian 12's comes from the same mirror.
+download_grpc_proto() (
+  cd "$1" && chmod 755 . && mkdir -p lists/partial || exit 1
+  # shellcheck disable=SC2016
+  mirror=$(apt-get indextargets --format '$(REPO_URI)' 'Codename: trixie' | head -1)
+  echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] $mirror bookworm main" >sources.list
+  options=(-qq -o "Dir::Etc::SourceList=$1/sources.list" -o Dir::Etc::SourceParts=- -o "Dir::State::Lists=$1/lists" -o "Dir::Cache=$1"
+    -o APT::Sandbox::User=root)
+  apt-get "${options[@]}" update && apt-get "${options[@]}" download grpc-proto && mv grpc-proto_*.deb grpc-proto.deb
+)
 
 # fetch_conda_programs: what the group `conda` needs and Debian 12 does not have, in build-conda/bin.
 fetch_conda_programs() {

@@ -3,6 +3,7 @@ import hashlib
 import os
 import re
 import subprocess
+import sys
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
@@ -23,7 +24,11 @@ def rule_form(sources: list[Source], root: Path) -> Iterator[tuple[Source, int, 
     """C++ has the form of .clang-format: `clang-format -i FILE` gives it"""
     if not (root / ".clang-format").exists():
         return
-    style = subprocess.check_output(["clang-format", "--version"]) + (root / ".clang-format").read_bytes()
+    version = subprocess.check_output(["clang-format", "--version"])
+    style = version + (root / ".clang-format").read_bytes()
+    if (needed := re.search(rb"^# Needs (version \d+)", style, re.M)) and needed[1] + b"." not in version:
+        print(f"tidy: the form of C++ files is not checked, because that needs clang-format {needed[1].decode()}", file=sys.stderr)
+        return
     hashes = {source: hashlib.sha256(style + source.name.encode() + source.content).hexdigest() for source in sources if source.is_cpp}
     cache = root / CACHE
     passed = set(cache.read_text().split() if cache.exists() else ()) & set(hashes.values())

@@ -25,6 +25,11 @@ class tidy_test(small_tree):
         self.write("storage/log.hpp", "#pragma once\nint one();\nint   two();\nint   three();\n")
         self.assert_found("storage/log.hpp:3", "form", "clang-format -i")
 
+    def test_the_form_is_not_checked_with_another_version_of_clang_format(self):
+        self.write(".clang-format", "# Needs version 1\nBasedOnStyle: Google\n")
+        self.write("storage/log.hpp", "#pragma once\nint   two();\n")
+        self.assert_clean()
+
     def test_an_empty_tree_is_a_usage_error(self):
         self.assertEqual(self.run_tidy()[0], 2)
 

@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-import websocket  # type: ignore[import]
+import websocket
 
 from .terminal import POLL_INTERVAL_S, WAIT_S, Failure, show
 

@@ -3,7 +3,7 @@ import math
 from dataclasses import dataclass
 from pathlib import Path
 
-import yaml  # type: ignore[import]
+import yaml
 
 LIMIT_MAXIMA = {"p95_ms": math.inf, "error_ratio": 1, "memory_growth_ratio": math.inf}
 

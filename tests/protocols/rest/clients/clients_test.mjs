@@ -145,7 +145,7 @@ test("curl: HEAD, OPTIONS, HTTP/1.0, a body that is told to wait, a chunked body
 
 test("curl: one connection serves several requests, and --compressed reads packed documents", async () => {
   const twice = await curl("--verbose", "--stderr", "-", `${base}/healthz`, `${base}/healthz`);
-  assert.match(twice, /Re-using existing connection/);
+  assert.match(twice, /Re-using existing (http: )?connection/);
   assert.equal(JSON.parse(await curl("--compressed", `${base}/openapi.json`)).openapi, "3.1.0");
   assert.match(await curl("--compressed", "--location", `${base}/`), /swagger-ui-bundle/);
 });

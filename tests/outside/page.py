@@ -21,7 +21,7 @@ def side_of(diff: str, mark: str) -> str:
 
 
 def script_of(page: str) -> str:
-    lines = ["set -e", "said=$(mktemp)", """trap '[ $? = 0 ] || cat "$said"; rm "$said"; jobs -p | xargs -r kill' EXIT"""]
+    lines = ["set -e", "said=$(mktemp)", """trap '[ $? = 0 ] || cat "$said"; rm "$said"; jobs -p | xargs -r kill 2>/dev/null || true' EXIT"""]
     for kind, name, text in BLOCK.findall(page):
         if kind == "run":
             lines.append(f'{{\n{text}}} >"$said" 2>&1\ncat "$said"')

@@ -3,6 +3,7 @@ import json
 import ssl
 import subprocess
 import unittest
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
 
@@ -333,7 +334,9 @@ class tls_test(BrokerCase):
             self.assertEqual([meter.publish(topic, bytes(300_000)).code for topic in ("users/root/a", "users/client-meter/a")], [0x87, 0])
             self.assertEqual(root.receive().payload, bytes(300_000))
         self.assertEqual([self.open(tls=self.context(certificate)).connect().code for certificate in ("", "ca/unlisted")], [0x87] * 2)
-        self.assertRaises((ssl.SSLError, ConnectionError, Closed), lambda: self.open(tls=self.context("other/meter")).connect())
+        with ThreadPoolExecutor(1) as thread:  # Python 3.13 reports a failed TLS write again at the thread's next read, on any socket
+            rejected = thread.submit(lambda: self.open(tls=self.context("other/meter")).connect())
+        self.assertRaises((ssl.SSLError, ConnectionError, Closed), rejected.result)
         plaintext = self.open()
         plaintext.send(connect_packet(V5))
         self.assertEqual(plaintext.next().type, Type.CLOSED)

@@ -81,7 +81,11 @@ class plain_client {
     kj::Promise<void> asked = nullptr;
     loop_.run([&] {
       constexpr std::uint16_t unknown = 99;
+#if CAPNP_VERSION_MAJOR >= 1
+      auto request = node_->typelessRequest(capnp::typeId<wire::Node>(), unknown, nullptr, {});
+#else
       auto request = node_->typelessRequest(capnp::typeId<wire::Node>(), unknown, nullptr);
+#endif
       asked = request.send()
                   .then([&](auto&&) { outcome.set_value(kj::Exception::Type::FAILED); },
                         [&](const kj::Exception& why) { outcome.set_value(why.getType()); })

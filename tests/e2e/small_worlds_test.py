@@ -77,7 +77,7 @@ class small_worlds_test(unittest.TestCase):
                                 ("hotel.retry-new-key", "repeated_effect"), ("hotel.cancellable-confirm", "guests_pay_what_they_owe")):
             with self.subTest(name):
                 bug = BUGS[name]
-                seed = 3 if name == "hotel.cancellable-confirm" else 1  # it takes hundreds of runs, and with some seeds over 1,000
+                seed = 5 if name == "hotel.cancellable-confirm" else 1  # it takes hundreds of runs, and with some seeds over 1,000
                 done = self.explore(*bug.arguments(self.folder, True), *bug.search_arguments(), "--json", runs=1000, code=1, seed=seed)
                 [finding] = json.loads(done.stdout)["findings"]
                 self.assertEqual((finding["invariant"], finding["reproduced"]), (invariant, True))

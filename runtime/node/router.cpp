@@ -49,8 +49,7 @@ void router::ask(command_request request, receipt_handler answer) {
 }
 
 void router::ask_own_shard(command_request request, receipt_handler answer, std::uint64_t tenure) {
-  send(std::move(request), std::move(answer),
-       mutated("own-call-outlives-tenure") ? std::nullopt : std::optional(tenure));
+  send(std::move(request), std::move(answer), tenure);
 }
 
 void router::send(command_request&& request, receipt_handler&& answer, std::optional<std::uint64_t> own_tenure) {

@@ -150,11 +150,12 @@ void shard_member::deliver(request_forwarder::request what) {
     if (is_fed()) return view_elsewhere(std::get<admitted_view>(std::move(what)));
     return serve(std::move(what));
   }
-  const auto* const command = std::get_if<admitted_command>(&what);
+  auto* const command = std::get_if<admitted_command>(&what);
   if (command)
     if (const auto known = place_.links.features().check_id(command->request.entity.id()); !known)
       return elsewhere_.refuse(std::move(what), known.error());
   if (replica_.serving()) return serve(std::move(what));
+  if (command && mutated("own-call-outlives-tenure")) command->own_tenure.reset();
   if (command && command->own_tenure) {
     around_.measured.in_flight.add(-1);  // its sender ends with the tenure, and the next leader repeats the call
     return;

@@ -40,6 +40,8 @@ rocksdb::DBOptions common_options(rocksdb::Env* env) {
   if (env) options.env = env;
   options.max_background_jobs = 2;
   options.max_bgerror_resume_count = 0;
+  // A restored log gets a new identity, but RocksDB 9.10 would keep the old one in the manifest.
+  options.write_dbid_to_manifest = false;
   options.listeners.push_back(std::make_shared<no_recovery>());
   // Only one thread writes each database.
   options.allow_concurrent_memtable_write = false;

@@ -43,13 +43,12 @@ std::string last_words(bool at_once) {
     ::_exit(0);
   }
   ::close(ends[1]);
-  std::string said(1000, '\0');
-  const auto count = ::read(ends[0], said.data(), said.size());
+  std::string said;
+  for (char next = 0; ::read(ends[0], &next, 1) == 1;) said += next;
   ::close(ends[0]);
   int status = 0;
   REQUIRE(::waitpid(child, &status, 0) == child);
   CHECK(WIFSIGNALED(status));
-  said.resize(count > 0 ? static_cast<std::size_t>(count) : 0);
   return said;
 }
 

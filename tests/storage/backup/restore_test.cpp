@@ -276,12 +276,15 @@ TEST_CASE("restore: a damaged backup is refused before anything is written") {
   backed_up n;
   n.write_some(10);
   const auto made = n.must_back_up();
-  flip(n.target + "/" + made.files.front().name, 5);
+  const auto damaged = std::ranges::find_if(made.files, [&](const auto& file) {
+                         return std::filesystem::file_size(n.target + "/" + file.name) > 0;
+                       })->name;
+  flip(n.target + "/" + damaged, 5);
   restored r;
   const auto done = restore(n.target, r.folder, {});
   REQUIRE_FALSE(done);
   CHECK(done.error().code == "backup_damaged");
-  CHECK(done.error().context == made.files.front().name);
+  CHECK(done.error().context == damaged);
   CHECK(std::filesystem::is_empty(r.place.path));
 }
 

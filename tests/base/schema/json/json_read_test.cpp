@@ -128,7 +128,6 @@ TEST_CASE("json in: text that is no JSON is refused with line, column and byte")
   CHECK(place("{} {}") == "malformed_json at line 1, column 4 (byte 3)");
   CHECK(place("{\"sku\": \"\xff\"}").starts_with("not_utf8 at line 1, column"));
   CHECK(place("{\"sku\": \"\\ud800\"}").starts_with("malformed_json"));
-  CHECK(place("{\"sku\": 1e99999999999999999999}").starts_with("number_out_of_range"));
   CHECK(place("[1]") == "wrong_type at ");
   CHECK(place("\"x\"") == "wrong_type at ");
   CHECK(place(std::string(schema::message_size_bytes_max > 0 ? 40 : 0, '[')).starts_with("too_deep"));
@@ -193,6 +192,8 @@ TEST_CASE("json in: numbers that do not fit are refused, whatever their size") {
   CHECK(wrong(R"("huge": 18446744073709551616)") == "number_out_of_range at everything.huge");
   CHECK(wrong(R"("large": 1e400)") == "number_out_of_range at everything.large");
   CHECK(wrong(R"("exact": 1e400)") == "number_out_of_range at everything.exact");
+  // Boost 1.81 rejects this exponent while it parses, and 1.83 returns infinity.
+  CHECK(wrong(R"("exact": 1e99999999999999999999)").starts_with("number_out_of_range"));
   CHECK(wrong(R"("ratio": 1e39)") == "number_out_of_range at everything.ratio");
   CHECK(wrong(R"("medium": 1.5)") == "not_an_integer at everything.medium");
   CHECK(wrong(R"("medium": 1e3)") == "nothing");

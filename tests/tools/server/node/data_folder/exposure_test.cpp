@@ -73,7 +73,7 @@ TEST_CASE("exposure: a node of an earlier release starts as it did, with a warni
     note_exposure(folder.with(open_http), whole_program(), log.log());
   }
   CHECK(log.text().find("open_to_network") != std::string::npos);
-  note_exposure(folder.with(""), whole_program(), log.log());
+  note_exposure(folder.with(""), whole_program(), kept_log().log());
   CHECK_FALSE(folder.refusal_of(open_http).empty());
 }
 

@@ -53,10 +53,13 @@ class Build:
     timeout_factor: int = 1
 
     def meson_options(self) -> list[str]:
-        strict = ask_compiler("-dumpversion") == TESTED_COMPILER and self.optimization != "2"
+        is_tested = ask_compiler("-dumpversion") == TESTED_COMPILER
+        strict = is_tested and self.optimization != "2"
+        # GCC 14 reports the unused value of an empty std::optional at -O1 too.
+        cpp_args = self.cpp_args if is_tested else f"{self.cpp_args} -Wno-maybe-uninitialized".strip()
         # Without dpkg-dev Meson chooses lib64, which pkg-config and the dynamic linker of Debian do not search.
         libdir = Path("lib", ask_compiler("-print-multiarch"))
-        return [*COMMON, f"-Doptimization={self.optimization}", f"-Dcpp_args={self.cpp_args}",
+        return [*COMMON, f"-Doptimization={self.optimization}", f"-Dcpp_args={cpp_args}",
                 f"-Dwerror={str(strict).lower()}", f"-Dlibdir={libdir}", *self.options]
 
     def configure(self, tests: bool) -> None:

@@ -74,7 +74,7 @@ result<void> machine::run(const std::function<void(lua_State*)>& work) {
   if (protect(work)) return {};
   // Lua's text buffers ask for memory once, and then give up; memory is refused to who is late, too.
   const auto limit = due() == stop::none ? stop::memory : due();
-  if ((refused_ || due() != stop::none) && stopped_ == stop::none) stopped_ = limit;
+  if (refused_ && stopped_ == stop::none) stopped_ = limit;
   // Describing an error may run the script's own __tostring.
   std::optional<error> raised = stopped_ == stop::none ? std::nullopt : std::optional(reason());
   if (!raised) {

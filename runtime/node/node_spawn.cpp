@@ -172,7 +172,7 @@ void node::parts::spawn_shards() {
   links->send_members_to(followers.back());
   heartbeats = system.spawn<heartbeat_timer>(
       mailer.shards, *links, std::chrono::milliseconds{options.cluster->group.consensus.heartbeat_ms},
-      [this](storage::shard_id shard) { return standings[shard.value]->resting.load(std::memory_order_relaxed); });
+      [this](storage::shard_id shard) -> shard_standing& { return *standings[shard.value]; });
 }
 
 void node::parts::start_shards(std::function<void(result<void>)> started) {

@@ -3,15 +3,17 @@
 #include <caf/send.hpp>
 #include <utility>
 
+#include "runtime/replicas/shard_replica.hpp"
+
 namespace bv::runtime {
 
 heartbeat_timer::heartbeat_timer(caf::actor_config& config, std::vector<caf::actor> shards, shard_links& links,
-                                 duration heartbeat, std::function<bool(storage::shard_id)> rests)
+                                 duration heartbeat, std::function<shard_standing&(storage::shard_id)> standing_of)
     : mailed_actor(config),
       shards_(std::move(shards)),
       links_(links),
       heartbeat_(heartbeat),
-      rests_(std::move(rests)) {}
+      standing_of_(std::move(standing_of)) {}
 
 caf::behavior heartbeat_timer::make_behavior() {
   return {[this](const next_heartbeat&) {
@@ -30,8 +32,13 @@ void heartbeat_timer::tick_shards() {
   if (links_.features().speaks(feature::resting_groups) || links_.supervisor()) links_.greet();
   for (std::uint16_t i = 0; i < shards_.size(); ++i) {
     const storage::shard_id shard{i};
-    if (links_.has_heard_leader(shard) || (rests_(shard) && (heartbeat_number_ + i) % heartbeats_of_rest != 0))
-      continue;
+    auto& standing = standing_of_(shard);
+    const bool rests = standing.resting.load(std::memory_order_relaxed);
+    if (links_.has_heard_leader(shard) || (rests && (heartbeat_number_ + i) % heartbeats_of_rest != 0)) continue;
+    standing.standby.on_tick_sent();
+    if (standing.serving.load(std::memory_order_relaxed))
+      for (auto& [follower, request] : standing.standby.due(standing.term.load(std::memory_order_relaxed)))
+        links_.send(follower, shard, replication::body(std::move(request)));
     caf::anon_send(shards_[i], group_tick{now});
   }
 }

@@ -13,6 +13,8 @@
 
 namespace bv::runtime {
 
+struct shard_standing;
+
 // Its mail: the first one starts it, and it sends itself the others.
 struct next_heartbeat {};
 
@@ -27,9 +29,8 @@ struct group_tick {
 /// the nodes live that lead resting shards, they tell each other here, all shards together.
 class heartbeat_timer final : public mailed_actor {
  public:
-  /// `rests` says it of a shard.
   heartbeat_timer(caf::actor_config& config, std::vector<caf::actor> shards, shard_links& links, duration heartbeat,
-                  std::function<bool(storage::shard_id)> rests);
+                  std::function<shard_standing&(storage::shard_id)> standing_of);
   caf::behavior make_behavior() override;
 
  private:
@@ -42,7 +43,7 @@ class heartbeat_timer final : public mailed_actor {
   const std::vector<caf::actor> shards_;
   shard_links& links_;
   const duration heartbeat_;
-  const std::function<bool(storage::shard_id)> rests_;
+  const std::function<shard_standing&(storage::shard_id)> standing_of_;
   std::uint64_t heartbeat_number_ = 0;
   std::weak_ptr<const heartbeat> last_;
 };

@@ -99,7 +99,7 @@ caf::behavior shard_actor::member_behavior() {
       [](const seal_batch& mail) { mail.action(); },
       [](const run_action& mail) { mail.action(); },
       [this](admitted_view& view) { requests_->add(std::move(view)); },
-      [this](const group_tick&) { member_->tick(true); },
+      [this](const group_tick&) { member_->on_timer(); },
       [this, &replica](start_shard& mail) { replica.start(beginning_, std::move(mail.started)); },
       [&replica](const journal_failed& mail) { replica.on_journal_failed(mail.why); },
       [&replica](const log_corrupted& mail) { replica.on_corruption(mail.index, mail.why); },

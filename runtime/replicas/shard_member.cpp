@@ -90,7 +90,20 @@ void shard_member::tell_leader() {
   around_.standing.leaderless_since.store(since.value_or(timestamp{}).ns, std::memory_order_relaxed);
 }
 
+/// After a long turn, the followers' responses are behind the first tick in the mailbox. Raft must see them first, or
+/// the leader would step down for lack of a quorum.
+void shard_member::on_timer() {
+  if (late_tick_posted_) return;
+  if (!around_.standing.standby.is_late()) return tick(true);
+  late_tick_posted_ = true;
+  around_.host.post([this] {
+    late_tick_posted_ = false;
+    tick(false);
+  });
+}
+
 void shard_member::tick(bool in_heartbeat) {
+  around_.standing.standby.on_tick_handled();
   in_heartbeat_ = in_heartbeat;
   replica_.tick(place_.links.features().speaks(feature::resting_groups));
   in_heartbeat_ = false;
@@ -198,8 +211,10 @@ void shard_member::announce_commit(node_id to) {
 void shard_member::send(replication::message what) {
   const node_id to{what.receiver};
   replica_.publish_term();
-  if (const auto* const append = std::get_if<replication::append_request>(&what.body))
+  if (const auto* const append = std::get_if<replication::append_request>(&what.body)) {
     place_.stamps.set_commit_index(shard_, storage::log_index{append->committed});
+    around_.standing.standby.on_sent(to, *append);
+  }
   if (std::holds_alternative<replication::mend_request>(what.body) &&
       !place_.links.understands(to, feature::log_mending))
     return;

@@ -66,6 +66,8 @@ class shard_member final : private replication::transport {
   }
   /// The cluster's members, or where the shards are to be, have changed.
   void on_members(const membership::view& now);
+  /// A tick of the heartbeat_timer has arrived.
+  void on_timer();
   /// Every heartbeat; `in_heartbeat`: what its replica says may wait for the end of the heartbeat.
   void tick(bool in_heartbeat = false);
   /// Calls back once this node has all of the shard that was committed anywhere
@@ -173,7 +175,7 @@ class shard_member final : private replication::transport {
   level_watch level_;
   shard* served_ = nullptr;
   std::function<void()> stopped_;
-  bool stopping_ = false, in_heartbeat_ = false, asked_for_newcomer_ = false;
+  bool stopping_ = false, in_heartbeat_ = false, asked_for_newcomer_ = false, late_tick_posted_ = false;
   std::uint64_t stop_until_ms_ = 0;
   bool clock_skewed_ = false, clock_trusted_ = true;
   std::uint64_t clock_handover_at_ms_ = 0;

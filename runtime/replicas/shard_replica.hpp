@@ -14,6 +14,7 @@
 #include "base/schema/cluster/frames.hpp"
 #include "runtime/cluster/cluster_status.hpp"
 #include "runtime/cluster/interconnect.hpp"
+#include "runtime/cluster/standby_heartbeat.hpp"
 #include "runtime/integrity/log_integrity.hpp"
 #include "runtime/integrity/replica_verifier.hpp"
 #include "runtime/note.hpp"
@@ -37,6 +38,7 @@ struct shard_standing {
   std::atomic<std::int64_t> leaderless_since{0};
   std::atomic<std::uint64_t> led_term{0};        ///< the latest term with a known leader
   std::atomic<std::uint64_t> leader_changes{0};  ///< the number of such terms after the first
+  standby_heartbeat standby;
 
   /// What the leader knows of the group's other members; empty elsewhere.
   [[nodiscard]] std::vector<follower_status> followers() const {

@@ -86,6 +86,15 @@ class pauses_test(unittest.TestCase):
         self.assertEqual(statuses, [200] * count)
         self.assertEqual(shards_of(cluster)[0]["term"], term)
 
+    def test_a_burst_of_slow_saga_functions_causes_no_election(self):
+        cluster = self.start_cluster(1, BV_LUA_FILES=Path(__file__).with_name("slow.lua"), BV_CLUSTER_ELECTION_TIMEOUT_MS=1000)
+        node, count = cluster.nodes["a"], 200
+        term = shards_of(cluster)[0]["term"]
+        self.assertEqual(node.request("POST", "/api/actors/mill/m/start", {"count": count}, "ann").status, 200)
+        eventually("all runs have completed", lambda: count == sum(
+            metrics_of(member).get('bv_sagas_total{outcome="completed"}', 0) for member in cluster.nodes.values()), 120)
+        self.assertEqual(shards_of(cluster)[0]["term"], term)
+
     @long_only
     def test_a_pause_beyond_the_default_timeout_is_counted(self):
         cluster = self.start_cluster(16)

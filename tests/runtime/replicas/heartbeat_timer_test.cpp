@@ -2,10 +2,11 @@
 
 #include <doctest/doctest.h>
 
+#include <array>
 #include <caf/actor_system.hpp>
 #include <caf/send.hpp>
-#include <set>
 
+#include "runtime/replicas/shard_replica.hpp"
 #include "sim/world/actor_turns.hpp"
 #include "tests/runtime/hand_clock.hpp"
 #include "tests/runtime/kept_net.hpp"
@@ -48,7 +49,7 @@ struct heartbeat_node {
     links.connect(all);
     all.push_back(actors.system().spawn<heartbeat_timer>(
         all, std::ref(links), duration{50ms},
-        [this](storage::shard_id shard) { return resting.contains(shard.value); }));
+        [this](storage::shard_id shard) -> shard_standing& { return standings.at(shard.value); }));
     caf::anon_send(all.back(), next_heartbeat{});
     run();
   }
@@ -67,6 +68,19 @@ struct heartbeat_node {
       actors.pass_to(passed += 50ms);
       run();
     }
+  }
+  /// The append requests that are sent outside heartbeat frames during the next heartbeats.
+  std::vector<replication::append_request> repeated_in(int heartbeats) {
+    net.sent.clear();
+    heartbeat(heartbeats);
+    std::vector<replication::append_request> requests;
+    for (const auto& sent : net.sent) {
+      frames::frame said;
+      REQUIRE(frames::decode(sent, said));
+      if (const auto* const body = std::get_if<replication::body>(&said.content))
+        requests.push_back(std::get<replication::append_request>(*body));
+    }
+    return requests;
   }
   /// How many shards the last frame that left is of.
   std::size_t said_last() {
@@ -89,7 +103,7 @@ struct heartbeat_node {
       time,
       notes};
   int ticks = 0, silences = 0;
-  std::set<std::uint16_t> resting;
+  std::array<shard_standing, shard_count> standings;
   std::vector<caf::actor> all;
 };
 
@@ -126,7 +140,7 @@ TEST_CASE("heartbeat timer: a shard that hears its leader is not ticked beside, 
 
 TEST_CASE("heartbeat timer: a shard that rests is ticked now and then") {
   heartbeat_node here;
-  here.resting = {1, 2};
+  here.standings[1].resting = here.standings[2].resting = true;
   here.ticks = 0;
   here.heartbeat(16);
   CHECK(here.ticks == 3 * 16 + 2);
@@ -135,7 +149,7 @@ TEST_CASE("heartbeat timer: a shard that rests is ticked now and then") {
 TEST_CASE("heartbeat timer: nodes tell each other that they live, for all shards that rest") {
   heartbeat_node here;
   REQUIRE(here.links.features().raise(level_of(feature::resting_groups)));
-  here.resting = {0, 1, 2, 3, 4};
+  for (auto& standing : here.standings) standing.resting = true;
   here.links.on_link_up({.node = node_id{2}, .cluster = 7, .name = "n2", .address = {}});
   here.heartbeat(1);
   const auto sent = here.net.sent.size();
@@ -149,4 +163,37 @@ TEST_CASE("heartbeat timer: nodes tell each other that they live, for all shards
   CHECK(here.silences == 5);
   here.heartbeat(10);
   CHECK(here.silences == 5);  // told once
+}
+
+TEST_CASE("heartbeat timer: it repeats the last append request of a busy leader, without entries and commit index") {
+  heartbeat_node here;
+  auto& leader = here.standings[3];
+  leader.serving = true;
+  leader.term = 4;
+  leader.standby.on_sent(node_id{2},
+                         {.term = 4, .previous_index = 9, .previous_term = 3, .committed = 9, .entries = {"batch"}});
+  leader.standby.on_tick_handled();
+  CHECK(here.repeated_in(1).empty());
+  CHECK(here.repeated_in(1) ==
+        std::vector<replication::append_request>{{.term = 4, .previous_index = 9, .previous_term = 3}});
+
+  SUBCASE("until the shard counts as hung") {
+    CHECK(here.repeated_in(1000).size() == standby_heartbeat::missed_ticks_max - 2);
+  }
+  SUBCASE("until the shard handles a tick") {
+    leader.standby.on_tick_handled();
+    CHECK(here.repeated_in(1).empty());
+  }
+  SUBCASE("not in a later term") {
+    leader.term = 5;
+    CHECK(here.repeated_in(1).empty());
+  }
+  SUBCASE("not after it has stepped down") {
+    leader.serving = false;
+    CHECK(here.repeated_in(1).empty());
+  }
+  SUBCASE("not to a resting follower") {
+    leader.standby.on_sent(node_id{2}, {.term = 4, .rests = true});
+    CHECK(here.repeated_in(1).empty());
+  }
 }

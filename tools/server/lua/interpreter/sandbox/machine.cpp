@@ -72,9 +72,9 @@ machine& machine::of(lua_State* any_thread) { return **static_cast<machine**>(lu
 result<void> machine::run(const std::function<void(lua_State*)>& work) {
   bounds_ = usual_bounds_;
   if (protect(work)) return {};
-  // Lua's text buffers ask for memory once, and then give up; memory is refused to who is late, too.
+  // Text buffers, and the stack in Lua 5.4.7, ask for memory only once. A script past its step limit gets none either.
   const auto limit = due() == stop::none ? stop::memory : due();
-  if (refused_ && stopped_ == stop::none) stopped_ = limit;
+  if ((refused_size_ > 0 || gave_up_) && stopped_ == stop::none) stopped_ = limit;
   // Describing an error may run the script's own __tostring.
   std::optional<error> raised = stopped_ == stop::none ? std::nullopt : std::optional(reason());
   if (!raised) {
@@ -95,7 +95,8 @@ result<void> machine::run(const std::function<void(lua_State*)>& work) {
 /// Leaves the error on the stack, and finds the last one there.
 bool machine::protect(const std::function<void(lua_State*)>& work) {
   stopped_ = stop::none;
-  refused_ = false;
+  refused_size_ = 0;
+  gave_up_ = false;
   rest();
   lua_sethook(state_, on_count, LUA_MASKCOUNT, steps_between_looks);
   const int given = lua_gettop(state_);
@@ -172,8 +173,8 @@ machine::stop machine::due() const {
 }
 
 /// Lua collects its garbage and asks again; only the second time it is final.
-void* machine::refuse() {
-  if (!std::exchange(refused_, true)) return nullptr;
+void* machine::refuse(std::size_t size) {
+  if (std::exchange(refused_size_, size) == 0) return nullptr;
   stopped_ = due() == stop::none ? stop::memory : due();
   hurry(state_);
   return nullptr;
@@ -188,14 +189,16 @@ void* machine::allocate(void* of, void* block, std::size_t old_size, std::size_t
     return nullptr;
   }
   if (new_size > old_size) {
-    if (!self.unsafe_ && self.held_bytes_ - old_size + new_size > self.bounds_.memory_bytes_max) return self.refuse();
+    if (!self.unsafe_ && self.held_bytes_ - old_size + new_size > self.bounds_.memory_bytes_max)
+      return self.refuse(new_size);
     self.steps_ += new_size / bytes_a_step;
     // A thousand instructions can fill gigabytes: who is late is not let do that.
-    if (new_size > large_block_bytes && self.due() != stop::none) return self.refuse();
+    if (new_size > large_block_bytes && self.due() != stop::none) return self.refuse(new_size);
   }
   void* made = std::realloc(block, new_size);
-  if (!made) return self.refuse();
-  if (new_size > old_size) self.refused_ = false;
+  if (!made) return self.refuse(new_size);
+  if (new_size > old_size && self.refused_size_ > 0 && std::exchange(self.refused_size_, 0) != new_size)
+    self.gave_up_ = true;
   self.held_bytes_ += new_size - old_size;
   return made;
 }

@@ -83,7 +83,7 @@ class machine {
   void charge_for_time();
   [[nodiscard]] std::uint64_t steps_max() const { return bounds_.steps_max + granted_steps_; }
   [[nodiscard]] stop due() const;
-  void* refuse();
+  void* refuse(std::size_t size);
   void hurry(lua_State* thread);
   [[nodiscard]] error reason() const;
 
@@ -96,7 +96,8 @@ class machine {
   std::chrono::steady_clock::time_point looked_{};
   std::uint64_t worked_before_us_ = 0;  ///< the thread, when the script last waited, plus uncharged work
   stop stopped_ = stop::none;
-  bool refused_ = false;  ///< the last wish for more memory
+  std::size_t refused_size_ = 0;  ///< of the last request for more memory; 0: it was granted
+  bool gave_up_ = false;          ///< Lua did not repeat a refused request
   std::atomic<bool> interrupted_ = false;
 };
 

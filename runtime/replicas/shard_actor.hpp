@@ -6,11 +6,11 @@
 #include <variant>
 #include <vector>
 
-#include "runtime/replicas/delayed_actions.hpp"
 #include "runtime/replicas/heartbeat_timer.hpp"
 #include "runtime/replicas/shard_member.hpp"
 #include "runtime/run_action.hpp"
 #include "runtime/shards/shard.hpp"
+#include "runtime/turns/delayed_actions.hpp"
 #include "runtime/turns/executors.hpp"
 #include "runtime/turns/inline_actor.hpp"
 #include "runtime/turns/request_slices.hpp"

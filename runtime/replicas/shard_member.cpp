@@ -7,8 +7,6 @@
 #include "base/overloaded.hpp"
 #include "runtime/log/deployments.hpp"
 #include "runtime/random.hpp"
-#include "runtime/replicas/prompt_commit.hpp"
-#include "storage/batch.hpp"
 
 namespace bv::runtime {
 namespace {
@@ -182,30 +180,6 @@ void shard_member::serve(request_forwarder::request what) {
   std::visit([this](auto& one) { served_->deliver(std::move(one)); }, what);
 }
 
-void shard_member::announce_when_committed(admitted_command& command) {
-  if (!command.request.from.principal.empty() ||
-      command.request.from.effective_correlation() != prompt_commit_correlation)
-    return;
-  command.answer = [this, answer = std::move(command.answer)](result<receipt> said) {
-    if (said && replica_.serving())
-      for (const auto& server : replica_.status().members.servers) {
-        if (server.id == place_.self.value) continue;
-        owed_commits_[node_id{server.id}] = replica_.committed();
-        announce_commit(node_id{server.id});
-      }
-    answer(std::move(said));
-  };
-}
-
-void shard_member::announce_commit(node_id to) {
-  const auto owed = owed_commits_.find(to);
-  if (owed == owed_commits_.end()) return;
-  const auto follower = replica_.serving() ? replica_.group().follower(to) : std::nullopt;
-  if (follower && follower->match < owed->second) return;  // its next response may confirm the batch
-  owed_commits_.erase(owed);
-  if (follower) tell_committed(to);
-}
-
 // --- Frames ------------------------------------------------------------------------------------------------------
 
 void shard_member::send(replication::message what) {
@@ -347,32 +321,6 @@ void shard_member::ask_for_end(std::uint64_t number) {
 void shard_member::on_end(std::uint64_t number, storage::log_index committed) {
   level_.on_end(number, committed);
   level_.go_on(around_.host.now_ms(), applied());
-}
-
-/// A read barrier of `from` waits for the commit index. The followers of a resting group have it.
-void shard_member::on_content(node_id from, const frames::ask_closed& /*request*/) {
-  if (replica_.rests()) return;
-  owed_commits_[from] = replica_.committed();
-  announce_commit(from);
-}
-
-/// An empty append request, which Raft allows at any time. It
-/// names the last entry that is known to be the same in both logs.
-void shard_member::tell_committed(node_id to) {
-  const auto follower = replica_.group().follower(to);
-  const auto last = follower ? replica_.group().find(follower->match) : nullptr;
-  if (!last) return;
-  const auto opened = storage::batch_reader::open(*last);
-  if (!opened) return;
-  place_.links.send(
-      to, shard_,
-      replication::body(replication::append_request{.term = replica_.group().term().value,
-                                                    .previous_index = follower->match.value,
-                                                    .previous_term = opened->term().value,
-                                                    .committed = std::min(replica_.committed(), follower->match).value,
-                                                    .entries = {},
-                                                    .rests = false,
-                                                    .previous_fingerprint = storage::fingerprint_of(*opened)}));
 }
 
 void shard_member::answer(node_id to, std::uint64_t number, frames::outcome outcome) {

@@ -15,7 +15,7 @@ unit_tests += {'runtime': {'program': 'runtime', 'suite': 'runtime', 'timeout': 
     'cluster/ephemeral_channel_test.cpp', 'shards/committed_reads_test.cpp', 'shards/companion_host_test.cpp',
     'shards/shard_remote_test.cpp', 'shards/shard_repeats_test.cpp', 'shards/shard_test.cpp', 'shards/shard_memory_test.cpp',
     'shards/shard_time_test.cpp', 'shards/shard_values_test.cpp', 'shards/shard_waits_test.cpp', 'shards/wake_schedule_test.cpp',
-    'replicas/cluster_survey_test.cpp', 'replicas/delayed_actions_test.cpp', 'replicas/facts_watch_test.cpp',
+    'replicas/cluster_survey_test.cpp', 'turns/delayed_actions_test.cpp', 'replicas/facts_watch_test.cpp',
     'replicas/forwarder_leaders_test.cpp', 'replicas/moved_members_test.cpp', 'replicas/heartbeat_timer_test.cpp',
     'replicas/request_forwarder_test.cpp', 'replicas/shard_level_test.cpp', 'replicas/shard_links_test.cpp',
     'replicas/shard_member_test.cpp', 'replicas/shard_replica_repair_test.cpp', 'replicas/shard_replica_test.cpp',

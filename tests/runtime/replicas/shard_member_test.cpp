@@ -1,3 +1,4 @@
+// covers: runtime/replicas/commit_notices.cpp
 #include "runtime/replicas/shard_member.hpp"
 
 #include <doctest/doctest.h>
@@ -338,4 +339,21 @@ TEST_CASE("member: nobody is left without an answer when a leader that is cut of
   const auto stopped = old.stop();
   REQUIRE(world.run_until([&] { return *stopped; }, 10s));
   CHECK((asked ? asked->has_value() : seen->has_value()));
+}
+
+TEST_CASE("member: a tick that is late waits for the mail that has arrived") {
+  member_world world;
+  world.settle();
+  auto& leader = world.leader();
+  auto& standby = leader.standing.standby;
+  standby.on_tick_sent();
+  leader.member().on_timer();
+  standby.on_tick_sent();
+  CHECK_FALSE(standby.is_late());  // the first tick ran at once
+
+  standby.on_tick_sent();
+  leader.member().on_timer();
+  CHECK(standby.due(leader.standing.term).size() == world.seats.size() - 1);
+  world.run_for(1ms);
+  CHECK_FALSE(standby.is_late());
 }

@@ -1,4 +1,4 @@
-#include "runtime/replicas/delayed_actions.hpp"
+#include "runtime/turns/delayed_actions.hpp"
 
 #include <algorithm>
 #include <tuple>

@@ -22,7 +22,7 @@ error link_lost() {
 
 error late() {
   return {error_kind::timeout, "deadline_passed",
-          "no response before the deadline; retrying with the same command id is safe"};
+          "no response before the deadline; it is safe to retry a read, or a command with the same command id"};
 }
 
 std::uint32_t remaining_ms(timestamp deadline, timestamp now) {

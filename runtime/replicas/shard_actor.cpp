@@ -119,15 +119,19 @@ caf::behavior shard_actor::member_behavior() {
 }
 
 void shard_actor::on_frame(peer_frame& mail) {
-  if (std::holds_alternative<frames::ask>(mail.content) || std::holds_alternative<frames::look>(mail.content))
-    return requests_->add(std::move(mail));
+  if (is_request(mail.content)) return requests_->add(std::move(mail));
   member_->on_frame(mail.from, std::move(mail.content), mail.in_heartbeat);
 }
 
 void shard_actor::serve(member_request& waiting) {
-  std::visit(overloaded{[this](peer_frame& frame) { member_->on_frame(frame.from, std::move(frame.content)); },
-                        [this](auto& local) { member_->deliver(std::move(local)); }},
-             waiting);
+  const auto serve_forwarded = [this](peer_frame& frame) {
+    const auto waited_ms = std::max<std::int64_t>(0, (time_.now() - frame.arrived) / std::chrono::milliseconds{1});
+    auto* const command = std::get_if<frames::ask>(&frame.content);
+    auto& remaining_ms = command ? command->remaining_ms : std::get<frames::look>(frame.content).remaining_ms;
+    remaining_ms -= static_cast<std::uint32_t>(std::min<std::int64_t>(remaining_ms, waited_ms));
+    member_->on_frame(frame.from, std::move(frame.content));
+  };
+  std::visit(overloaded{serve_forwarded, [this](auto& local) { member_->deliver(std::move(local)); }}, waiting);
 }
 
 namespace {

@@ -254,7 +254,8 @@ void shard_links::on_frame(node_id from, bytes data, frame_credit credit) {
   if (auto* const several = std::get_if<frames::beat>(&arrived.content))
     return on_heartbeat(from, std::move(*several), credit);
   if (feeds_ && on_partial_frame(from, arrived, credit)) return;
-  caf::anon_send(shards_[arrived.shard], peer_frame{from, std::move(arrived.content), false, std::move(credit)});
+  const auto now = is_request(arrived.content) ? time_.now() : timestamp{};
+  caf::anon_send(shards_[arrived.shard], peer_frame{from, std::move(arrived.content), false, std::move(credit), now});
 }
 
 bool shard_links::on_partial_frame(node_id from, frames::frame& frame, const frame_credit& credit) {

@@ -36,7 +36,12 @@ struct peer_frame {
   frames::content content;
   bool in_heartbeat = false;  ///< with those of other shards: the answer can wait for this node's next heartbeat
   frame_credit credit = {};   ///< released with this message, so a full mailbox slows the sender down
+  timestamp arrived = {};     ///< of a request, whose time to its deadline counts from then
 };
+/// A command or a read that another node has forwarded.
+inline bool is_request(const frames::content& what) {
+  return std::holds_alternative<frames::ask>(what) || std::holds_alternative<frames::look>(what);
+}
 struct peer_link {
   node_id peer;
   bool up = false;

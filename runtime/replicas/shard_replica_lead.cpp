@@ -45,7 +45,8 @@ void shard_replica::serve_when_level() {
 error shard_replica::leadership_lost() {
   return {error_kind::timeout,
           "leadership_lost",
-          "this node lost leadership of the shard and the outcome is unknown; retry with the same command id",
+          "this node lost leadership of the shard and the outcome is unknown; retry a read, or a command with the same "
+          "command id",
           {},
           100};
 }

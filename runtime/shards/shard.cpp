@@ -20,7 +20,12 @@ error starting_error() {
 
 error deadline_error() {
   return {error_kind::timeout, "deadline_passed",
-          "no response before the deadline; retrying with the same command id is safe"};
+          "no response before the deadline; it is safe to retry a read, or a command with the same command id"};
+}
+
+std::string expiry_warning(storage::shard_id shard, const entity_key& who) {
+  return "shard " + std::to_string(shard.value) + ": a command for the aggregate '" + std::string(who.type()) +
+         "' expired before it could run; look for slow handlers, and for a hot entity or placement key";
 }
 
 std::vector<bytes> payloads_of(const std::vector<encoded_event>& events) {
@@ -85,7 +90,10 @@ void shard::deliver(admitted_command&& command) {
   else if (not_serving_)
     return reply(command.answer, failure(*not_serving_), command.admitted);
   if (failed_) return reply(command.answer, failure(*failed_), command.admitted);
-  if (request.deadline <= now) return reply(command.answer, failure(deadline_error()), command.admitted);
+  if (request.deadline <= now) {
+    limited_notes_.write({note_level::warning, expiry_warning(id_, request.entity)}, now);
+    return reply(command.answer, failure(deadline_error()), command.admitted);
+  }
   if (const auto* remote = remote_.of(request.entity); remote && !admit_remote(*remote, command)) return;
   if (auto* who = live_.find(request.entity)) return execute(*who, std::move(command));
   auto who = request.entity;

@@ -31,7 +31,8 @@ bool shard::answered_before(entity& who, admitted_command& command, hash128_valu
   const bool same = first->body_hash == body_hash || first->body_hash == any_body || is_saga_step_call(command.request);
   auto answer = same ? decode_reply(first->reply)
                      : failure(error_kind::conflict, "command_id_reused",
-                               "this command id was used for a command with other contents; check the outcome of that "
+                               "this command id was used for a command with other contents, or with another [node] "
+                               "placement_keys; check the outcome of that "
                                "command before you send this one with a new id",
                                "commandId");
   if (!answer && passes(answer.error())) note_when_told(who, command, id);

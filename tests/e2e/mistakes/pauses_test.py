@@ -86,6 +86,20 @@ class pauses_test(unittest.TestCase):
         self.assertEqual(statuses, [200] * count)
         self.assertEqual(shards_of(cluster)[0]["term"], term)
 
+    def test_forwarded_commands_that_expire_in_the_queue_do_not_run(self):
+        cluster = self.start_cluster(1, BV_LUA_FILES=Path(__file__).with_name("slow.lua"), BV_CLUSTER_ELECTION_TIMEOUT_MS=1000,
+                                     BV_RUNTIME_DEFAULT_DEADLINE_MS=1000)
+        [name] = cluster.leaders("a")
+        leader, follower = cluster.nodes[name], cluster.nodes["b" if name == "a" else "a"]
+        count = 300  # many seconds of work
+        with ThreadPoolExecutor(count) as clients:
+            statuses = list(clients.map(lambda _: follower.request("POST", "/api/actors/grinder/g/grind", {}, "ann").status, range(count)))
+        self.assertEqual(set(statuses), {200, 504})
+        eventually("the shard responds again", lambda: leader.request("GET", "/api/actors/grinder/g", user="ann").ok, 60)
+        runs = leader.request("GET", "/api/actors/grinder/g", user="ann").json["runs"]
+        self.assertLess(runs - statuses.count(200), statuses.count(504) / 2)
+        leader.expect_logged("shard 0: a command for the aggregate 'grinder' expired before it could run")
+
     def test_a_burst_of_slow_saga_functions_causes_no_election(self):
         cluster = self.start_cluster(1, BV_LUA_FILES=Path(__file__).with_name("slow.lua"), BV_CLUSTER_ELECTION_TIMEOUT_MS=1000)
         node, count = cluster.nodes["a"], 200

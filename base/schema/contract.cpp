@@ -24,9 +24,13 @@ const aggregate_contract* shown_at(const route& of, const aggregate_contract& as
   const auto& location = of.location;
   const auto name = location.rfind("/{");
   if (name == location.npos || location.find('}', name) != location.size() - 1) return nullptr;
-  for (const auto* contract : contracts)
+  const auto path = location.substr(0, name) + "/{id}";
+  for (const auto* contract : contracts) {
+    if (contract == &asked) continue;
+    if (!of.saga.empty() && path == "/api/actors/" + contract->name() + "/{id}") return contract;
     for (const auto& one : contract->state_routes())
-      if (contract != &asked && one.path == location.substr(0, name) + "/{id}") return contract;
+      if (one.path == path) return contract;
+  }
   return nullptr;
 }
 

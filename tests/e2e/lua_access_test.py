@@ -29,9 +29,12 @@ aggregate("garage", {
 })
 aggregate("bike", {
   state = {garage = {"text", owner_of = "garage"}, frame = "text", locked = "boolean"},
-  commands = {park = {garage = {"text", refers = "garage"}, frame = {"text", generated = true}}, lock = {internal = true}},
+  commands = {park = {garage = {"text", refers = "garage"}, frame = {"text", generated = true}}, lock = {internal = true},
+              chain = {garage = "text", frame = "text", other = "text"}, store = {garage = "text", frame = "text"}},
   events = {parked = {garage = "text", frame = "text"}, locked = {}},
-  access = {commands = {park = {route = "PUT /api/bikes/{id}", success = 202, location = "/api/actors/bike/{id}", saga = "secure-{frame}"}}},
+  access = {commands = {park = {route = "PUT /api/bikes/{id}", success = 202, location = "/api/actors/bike/{id}", saga = "secure-{frame}"},
+                        chain = {route = "POST /api/bikes/{id}/chain", success = 202, location = "/api/actors/bike/{other}", saga = "secure-{frame}"},
+                        store = {route = "POST /api/bikes/{id}/store", success = 202, location = "/api/actors/garage/{garage}", saga = "secure-{frame}"}}},
   decide = function(state, command) return command[1] == "lock" and {"locked"} or {"parked", garage = command.garage, frame = command.frame} end,
   evolve = function(state, event)
     if event[1] == "locked" then state.locked = true else state.garage, state.frame = event.garage, event.frame end
@@ -157,6 +160,15 @@ class with_logins(unittest.TestCase):
     def test_a_client_waits_for_the_saga_of_a_route(self) -> None:
         parked = self.bob.request("PUT", "/api/bikes/b2", {"garage": self.bob.principal()}, {"Prefer": "wait=20"})
         self.assertEqual((parked.status, parked.json.get("locked")), (200, True), parked.body)
+
+    def test_the_awaited_state_is_that_of_the_location(self) -> None:
+        garage, wait = self.bob.principal(), {"Prefer": "wait=20"}
+        self.assertTrue(self.bob.request("PUT", "/api/garage/name/Barn", {}).ok)
+        self.assertTrue(self.bob.request("PUT", "/api/bikes/b3", {"garage": garage, "frame": "f3"}).ok)
+        chained = self.bob.request("POST", "/api/bikes/b4/chain", {"garage": garage, "frame": "f4", "other": "b3"}, wait)
+        self.assertEqual((chained.status, chained.json.get("frame")), (200, "f3"), chained.body)
+        stored = self.bob.request("POST", "/api/bikes/b5/store", {"garage": garage, "frame": "f5"}, wait)
+        self.assertEqual((stored.status, stored.json.get("name")), (200, "Barn"), stored.body)
 
     def test_senders(self) -> None:
         garage, admin = f"/api/actors/garage/{self.bob.principal()}", bearer(self.node.key("boss", "--role", "admin"))

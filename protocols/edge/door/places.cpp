@@ -6,6 +6,19 @@
 #include "base/text/percent.hpp"
 
 namespace bv::edge {
+namespace {
+
+/// Whether `location` is the state of an entity of this type, and a field of the command names that entity.
+bool names_other_entity(std::string_view location, const schema::aggregate_contract& type) {
+  const auto name = location.rfind("/{");
+  if (name == location.npos || location.find('}', name) != location.size() - 1 || location.ends_with("/{id}"))
+    return false;
+  const auto path = std::string(location.substr(0, name)) + "/{id}";
+  return path == "/api/actors/" + type.name() + "/{id}" ||
+         std::ranges::any_of(type.state_routes(), [&](const auto& one) { return one.path == path; });
+}
+
+}  // namespace
 
 place_template::place_template(const schema::aggregate_contract& asked, const schema::command_type& command,
                                const std::vector<const schema::aggregate_contract*>& contracts) {
@@ -14,6 +27,7 @@ place_template::place_template(const schema::aggregate_contract& asked, const sc
   location_ = parse(found->location, command);
   saga_ = parse(found->saga, command);
   shown_ = schema::shown_at(*found, asked, contracts);
+  if (!saga_.empty() && names_other_entity(found->location, asked)) shown_ = &asked;
 }
 
 std::vector<place_template::part> place_template::parse(std::string_view text, const schema::command_type& command) {

@@ -20,7 +20,8 @@ inline result<void> check_placement_key(std::string_view id, placement_keys keys
 inline result<void> check_own_id(const schema::field& of, std::string_view id, placement_keys keys) {
   if (id.empty()) return {};  // whether it may be, the contract says
   if (id.find('~') == id.npos && entity_key::is_id(id)) return check_placement_key(id, keys);
-  return failure(error_kind::invalid, "bad_id", "an id must be 1 to 128 letters, digits and . _ : - @ + | ' & = #",
+  return failure(error_kind::invalid, "bad_id",
+                 "an id must be 1 to 128 letters, digits and . _ : - @ + | ' & = #, or two such texts as NAME!at=KEY",
                  of.name);
 }
 

@@ -23,11 +23,6 @@ error deadline_error() {
           "no response before the deadline; it is safe to retry a read, or a command with the same command id"};
 }
 
-std::string expiry_warning(storage::shard_id shard, const entity_key& who) {
-  return "shard " + std::to_string(shard.value) + ": a command for the aggregate '" + std::string(who.type()) +
-         "' expired before it could run; look for slow handlers, and for a hot entity or placement key";
-}
-
 std::vector<bytes> payloads_of(const std::vector<encoded_event>& events) {
   std::vector<bytes> payloads;
   payloads.reserve(events.size());
@@ -91,7 +86,10 @@ void shard::deliver(admitted_command&& command) {
     return reply(command.answer, failure(*not_serving_), command.admitted);
   if (failed_) return reply(command.answer, failure(*failed_), command.admitted);
   if (request.deadline <= now) {
-    limited_notes_.write({note_level::warning, expiry_warning(id_, request.entity)}, now);
+    const auto warning = "shard " + std::to_string(id_.value) + ": a command for the aggregate '" +
+                         std::string(request.entity.type()) +
+                         "' expired before it could run; look for slow handlers, and for a hot entity or placement key";
+    limited_notes_.write({note_level::warning, warning}, now);
     return reply(command.answer, failure(deadline_error()), command.admitted);
   }
   if (const auto* remote = remote_.of(request.entity); remote && !admit_remote(*remote, command)) return;

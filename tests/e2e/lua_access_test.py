@@ -30,12 +30,12 @@ aggregate("garage", {
 aggregate("bike", {
   state = {garage = {"text", owner_of = "garage"}, frame = "text", locked = "boolean"},
   commands = {park = {garage = {"text", refers = "garage"}, frame = {"text", generated = true}}, lock = {internal = true},
-              chain = {garage = "text", frame = "text", other = "text"}, store = {garage = "text", frame = "text"}},
+              chain = {garage = "text", tag = "text", other = "text"}, store = {garage = "text", tag = "text"}},
   events = {parked = {garage = "text", frame = "text"}, locked = {}},
   access = {commands = {park = {route = "PUT /api/bikes/{id}", success = 202, location = "/api/actors/bike/{id}", saga = "secure-{frame}"},
-                        chain = {route = "POST /api/bikes/{id}/chain", success = 202, location = "/api/actors/bike/{other}", saga = "secure-{frame}"},
-                        store = {route = "POST /api/bikes/{id}/store", success = 202, location = "/api/actors/garage/{garage}", saga = "secure-{frame}"}}},
-  decide = function(state, command) return command[1] == "lock" and {"locked"} or {"parked", garage = command.garage, frame = command.frame} end,
+                        chain = {route = "POST /api/bikes/{id}/chain", success = 202, location = "/api/actors/bike/{other}", saga = "secure-{tag}"},
+                        store = {route = "POST /api/bikes/{id}/store", success = 202, location = "/api/actors/garage/{garage}", saga = "secure-{tag}"}}},
+  decide = function(state, command) return command[1] == "lock" and {"locked"} or {"parked", garage = command.garage, frame = command[command[1] == "park" and "frame" or "tag"]} end,
   evolve = function(state, event)
     if event[1] == "locked" then state.locked = true else state.garage, state.frame = event.garage, event.frame end
   end,
@@ -165,9 +165,9 @@ class with_logins(unittest.TestCase):
         garage, wait = self.bob.principal(), {"Prefer": "wait=20"}
         self.assertTrue(self.bob.request("PUT", "/api/garage/name/Barn", {}).ok)
         self.assertTrue(self.bob.request("PUT", "/api/bikes/b3", {"garage": garage, "frame": "f3"}).ok)
-        chained = self.bob.request("POST", "/api/bikes/b4/chain", {"garage": garage, "frame": "f4", "other": "b3"}, wait)
+        chained = self.bob.request("POST", "/api/bikes/b4/chain", {"garage": garage, "tag": "f4", "other": "b3"}, wait)
         self.assertEqual((chained.status, chained.json.get("frame")), (200, "f3"), chained.body)
-        stored = self.bob.request("POST", "/api/bikes/b5/store", {"garage": garage, "frame": "f5"}, wait)
+        stored = self.bob.request("POST", "/api/bikes/b5/store", {"garage": garage, "tag": "f5"}, wait)
         self.assertEqual((stored.status, stored.json.get("name")), (200, "Barn"), stored.body)
 
     def test_senders(self) -> None:

@@ -33,9 +33,14 @@ aggregate("bike", {
               chain = {garage = "text", tag = "text", other = "text"}, store = {garage = "text", tag = "text"}},
   events = {parked = {garage = "text", frame = "text"}, locked = {}},
   access = {commands = {park = {route = "PUT /api/bikes/{id}", success = 202, location = "/api/actors/bike/{id}", saga = "secure-{frame}"},
-                        chain = {route = "POST /api/bikes/{id}/chain", success = 202, location = "/api/actors/bike/{other}", saga = "secure-{tag}"},
-                        store = {route = "POST /api/bikes/{id}/store", success = 202, location = "/api/actors/garage/{garage}", saga = "secure-{tag}"}}},
-  decide = function(state, command) return command[1] == "lock" and {"locked"} or {"parked", garage = command.garage, frame = command[command[1] == "park" and "frame" or "tag"]} end,
+                        chain = {route = "POST /api/bikes/{id}/chain", success = 202,
+                                 location = "/api/actors/bike/{other}", saga = "secure-{tag}"},
+                        store = {route = "POST /api/bikes/{id}/store", success = 202,
+                                 location = "/api/actors/garage/{garage}", saga = "secure-{tag}"}}},
+  decide = function(state, command)
+    if command[1] == "lock" then return {"locked"} end
+    return {"parked", garage = command.garage, frame = command[1] == "park" and command.frame or command.tag}
+  end,
   evolve = function(state, event)
     if event[1] == "locked" then state.locked = true else state.garage, state.frame = event.garage, event.frame end
   end,

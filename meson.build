@@ -31,6 +31,11 @@ level = not alone and get_option('optimization') == '0' ? '2' : get_option('opti
 instrumented = get_option('b_sanitize') != 'none' or get_option('b_coverage') or get_option('mutants')
 build_kind = instrumented ? 'instrumented' : {'1': 'default', '2': 'release', '3': 'release'}.get(level, 'debug')
 cold = level == '1' ? ['-Og'] : []
+# A profile-guided build optimizes the functions of those libraries for size, unless the training runs them.
+cold += get_option('b_pgo') == 'use' ? ['-fno-profile-partial-training'] : []
+# The packaged program has a size limit. Libraries with little or no work per request take `cpp_args: compact`.
+compact = level == '2' ? cold + ['-Os'] : cold
+add_project_arguments(build_kind == 'release' ? ['-ffunction-sections', '-fdata-sections'] : [], language: 'cpp')
 
 root_inc = include_directories('.')
 public_inc = include_directories('include')
@@ -84,7 +89,9 @@ domains_dep = declare_dependency(link_with: apps_lib, dependencies: [apps_needs,
 subdir('tools')
 
 if alone
-  bv = executable('bv', bv_sources, cpp_args: cold, dependencies: [own_dep, jemalloc_dep], install: true)
+  # Packed relocations save 1.3 MB. Those of mold 1.10 lack a symbol version, without which glibc rejects the program.
+  bv = executable('bv', bv_sources, cpp_args: cold, dependencies: [own_dep, jemalloc_dep], install: true,
+    link_args: build_kind == 'release' ? ['-fuse-ld=bfd', '-Wl,-z,pack-relative-relocs', '-Wl,--gc-sections'] : [])
 endif
 if tested
   subdir('tests')

@@ -110,7 +110,7 @@ adapters_dep = declare_dependency(link_with: adapter_libs, dependencies: adapter
 # The applications add their subcommands to the sources of protocols/command_line.
 commands_needs = [adapters_dep, cli11_dep]
 commands_dep = declare_dependency(dependencies: commands_needs,
-  link_with: static_library('commands', command_sources, cpp_args: cold, dependencies: commands_needs))
+  link_with: static_library('commands', command_sources, cpp_args: compact, dependencies: commands_needs))
 
 configure_file(output: 'app_names.inc', input: 'names.inc.in', configuration: {'names': app_names})
 configure_file(output: 'domain_names.inc', input: 'names.inc.in', configuration: {'names': domain_names})
@@ -118,4 +118,4 @@ configure_file(output: 'domain_names.inc', input: 'names.inc.in', configuration:
 app_catalog_dep = declare_dependency(dependencies: public_api_dep,
   link_with: static_library('app_catalog', 'app_catalog.cpp', cpp_args: cold, dependencies: public_api_dep))
 apps_needs = [app_catalog_dep, commands_dep, sim_dep]
-apps_lib = static_library('apps', platform_sim_sources, app_sources, 'domains.cpp', cpp_args: cold, dependencies: apps_needs)
+apps_lib = static_library('apps', platform_sim_sources, app_sources, 'domains.cpp', cpp_args: compact, dependencies: apps_needs)

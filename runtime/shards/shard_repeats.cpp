@@ -32,8 +32,8 @@ bool shard::answered_before(entity& who, admitted_command& command, hash128_valu
   auto answer = same ? decode_reply(first->reply)
                      : failure(error_kind::conflict, "command_id_reused",
                                "this command id was used for a command with other contents, or with another [node] "
-                               "placement_keys; check the outcome of that "
-                               "command before you send this one with a new id",
+                               "placement_keys; check the outcome of that command before you send this one with a "
+                               "new id",
                                "commandId");
   if (!answer && passes(answer.error())) note_when_told(who, command, id);
   around_.measured.commands_repeated.add();

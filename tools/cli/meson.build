@@ -14,6 +14,6 @@ subdir('bv')
 
 cli_needs = [server_dep, sim_dep, sdk_dep, cli11_dep]
 cli_dep = declare_dependency(dependencies: cli_needs, link_with: static_library('cli', repl_sources, cli_sources,
-  cpp_args: cold, dependencies: [cli_needs, dependency('libedit')]))
+  cpp_args: compact, dependencies: [cli_needs, dependency('libedit')]))
 
 subdir('library')

@@ -175,7 +175,7 @@ groups:
           runbook_url: "{{ $externalLabels.bitvelocity_docs }}docs/operating/runbooks.md#bitvelocitysignalunread"
           summary: A saga ended without reading a signal that it had accepted
           description: >-
-            The log of {{ $labels.instance }} names the run. `bv get saga/ID` shows the signals.
+            The log of {{ $labels.instance }} names the run. `bv get saga/SAGA` shows the signals.
             See docs/concepts/workflows.md.
 
       # A node counts missed times as it starts, before its first scrape, so increase() alone would overlook them.
@@ -244,8 +244,8 @@ groups:
           runbook_url: "{{ $externalLabels.bitvelocity_docs }}docs/operating/runbooks.md#bitvelocityconnectorpositionlost"
           summary: The connector {{ $labels.connector }} has lost its position in {{ $value }} partitions
           description: >-
-            They are stopped. Run `bv connectors show {{ $labels.connector }}` for the reason, then `bv connectors seek`.
-            See docs/operating/troubleshooting.md.
+            They are stopped. Run `bv connectors show {{ $labels.connector }}` for the reason.
+            The runbook says where to resume them.
 
       - alert: BitVelocityConnectorStalled
         expr: >-

@@ -6,6 +6,7 @@ import hashlib
 import http.client
 import json
 import os
+import re
 import shutil
 import subprocess
 import sys
@@ -13,6 +14,7 @@ import time
 import unittest
 from contextlib import ExitStack
 from pathlib import Path
+from urllib.parse import urlencode
 
 from archive_test import ArchiveCases
 from bv_node import ROOT, eventually, temporary_folder
@@ -28,18 +30,24 @@ MASTER_PORT, VOLUME_PORT, FILER_PORT, S3_PORT, TLS_PORT = (11000 + os.getpid() %
 ADDRESS, DOMAIN = f"127.0.0.1:{S3_PORT}", "s3.test"
 
 
-def put(path, body=b""):
-    """The status, or None if the server does not respond."""
+def send(method, path, body=b"", **query):
+    """The status and the body. The status is None if the server does not respond."""
     headers = {"host": ADDRESS, "x-amz-content-sha256": hashlib.sha256(body).hexdigest(),
                "x-amz-date": time.strftime("%Y%m%dT%H%M%SZ", time.gmtime())}
     connection = http.client.HTTPConnection(ADDRESS, timeout=30)
     try:
-        connection.request("PUT", path, body, {**headers, "authorization": authorization("PUT", path, {}, headers)})
-        return connection.getresponse().status
+        connection.request(method, f"{path}?{urlencode(query)}".rstrip("?"), body,
+                           {**headers, "authorization": authorization(method, path, query, headers)})
+        response = connection.getresponse()
+        return response.status, response.read()
     except (OSError, http.client.HTTPException):
-        return None
+        return None, b""
     finally:
         connection.close()
+
+
+def put(path, body=b""):
+    return send("PUT", path, body)[0]
 
 
 @unittest.skipUnless(WEED, "SeaweedFS is missing: `tools/test --group conda` fetches it with micromamba")
@@ -75,6 +83,12 @@ class s3_seaweedfs_test(S3Cases, ArchiveCases, unittest.TestCase):
             return put(f"/{BUCKET}") in (200, 409) and put(f"/{BUCKET}/ready", b"ready") == 200
 
         eventually("SeaweedFS stores an object", is_ready, TIMEOUT_S)
+
+    def remove_files(self, pattern):
+        _, listing = send("GET", f"/{BUCKET}", prefix=self.url.removeprefix(f"s3://{BUCKET}/"))
+        for key in re.findall(r"<Key>(.*?)</Key>", listing.decode()):
+            if re.search(pattern, key):
+                self.assertEqual(send("DELETE", f"/{BUCKET}/{key}")[0], 204)
 
     def test_a_wrong_key_and_a_missing_bucket_are_reported(self):
         self.assertIn("NoSuchBucket", self.admin("backups", "--from", "s3://other", code=1))

@@ -1,4 +1,4 @@
-"""A cluster with every feature that has a dashboard panel or a runbook: a connector, webhooks, MQTT, tracing and backups."""
+"""A cluster with every feature that has a dashboard panel or a runbook: connectors, webhooks, MQTT, tracing and backups."""
 import unittest
 from pathlib import Path
 
@@ -9,7 +9,7 @@ from mock_s3 import ACCESS_KEY_ID, BUCKET, SECRET_ACCESS_KEY, MockS3
 from receiver import AT_HOME, Receiver, new_secret
 from span_collector import SpanCollector
 
-CONNECTOR = "kafka.orders"
+CONNECTOR, INCOMING_CONNECTOR = "kafka.orders", "kafka.stock"
 TIMEOUT_S = 240
 
 
@@ -17,11 +17,20 @@ def start_full_cluster(test: unittest.TestCase, folder: Path) -> Cluster:
     kafka, receiver, collector, storage = KafkaCluster(1), Receiver(), SpanCollector(), MockS3()
     for service in (kafka, receiver, collector, storage):
         test.addCleanup(service.close)
+    commands = kafka.create_topic("commands", 2)
+    kafka.commit("shop", commands, 0, 100)  # beyond the end, so the connector loses its position in this partition
     config = folder / "node.toml"
     config.write_text(f"""{kafka.table()}
 [kafka.out.orders]
 events = ["order"]
 topic = "{kafka.create_topic("orders")}"
+
+[kafka.in.stock]
+topics = ["{commands}"]
+group = "shop"
+dead_letter_topic = "{kafka.create_topic("dead", 1)}"
+principal = "warehouse"
+scopes = ["inventory:write"]
 
 [tracing]
 otlp_endpoint = "{collector.url}"

@@ -6,7 +6,7 @@ import unittest
 from pathlib import Path
 
 from bv_node import ROOT, binary, eventually, pause, temporary_folder
-from full_cluster import CONNECTOR, TIMEOUT_S, place_order, start_full_cluster
+from full_cluster import CONNECTOR, INCOMING_CONNECTOR, TIMEOUT_S, place_order, start_full_cluster
 
 ATTEMPTS_MAX, RETRY_DELAY_S = 30, 2
 SOURCES = [ROOT / "docs/operating/runbooks.md", ROOT / "deploy/alerts.yml"]
@@ -30,7 +30,8 @@ class RunbooksTest(unittest.TestCase):
         place_order(node, "ann")
         saga = eventually("the checkout is listed", lambda: self.bv("sagas", "--definition", "checkout", "--json"), TIMEOUT_S)
         self.bv("schedules", "set", "monthly", "--saga", "report", "--rule", "0 9 1 * *")
-        values = {"SAGA": json.loads(saga)["id"], "SCHEDULE": "monthly", "CONNECTOR": CONNECTOR, "NODE": "c"}
+        values = {"SAGA": json.loads(saga)["id"], "SCHEDULE": "monthly", "NODE": "c"}
+        values["saga/SAGA"] = f"saga/{values['SAGA']}"
 
         text = " ".join(path.read_text() for path in SOURCES).replace("{{ $labels.connector }}", "CONNECTOR")
         commands = dict.fromkeys(tuple(command.split()) for command in re.findall(r"`bv\s([^`]+)`", text))
@@ -38,6 +39,7 @@ class RunbooksTest(unittest.TestCase):
         self.assertGreater(len(commands), 10)
         for command in commands:
             with self.subTest(" ".join(command)):
+                values["CONNECTOR"] = INCOMING_CONNECTOR if "seek" in command else CONNECTOR
                 self.bv(*(values.get(word, word) for word in command))
 
 

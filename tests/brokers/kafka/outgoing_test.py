@@ -4,6 +4,7 @@ import subprocess
 import unittest
 
 from bv_node import Node, eventually
+from checked import bearer
 from kafka_case import KafkaCase, connector, wait_for_problem
 from kafka_cluster import MESSAGE_TOO_LARGE, PRODUCE, TOPIC_AUTHORIZATION_FAILED, UNKNOWN_TOPIC, needs_mock, rdkafka
 from secure_listener import SecureListener, make_certificate
@@ -68,7 +69,8 @@ class OutgoingTest(KafkaCase):
             for record in self.wait_for_records(topic, len(events)):
                 self.assertIn('"means":{"provider":"card","token":""', record["payload"])
                 self.assertNotIn("tok_approve", record["payload"])
-        self.assertEqual(node.request("GET", "/api/events?type=" + ",".join(events)).body.count(b"tok_approve"), len(events))
+        auditor = bearer(node.key("auditor", "--role", "admin", "--scope", "*:any", "--scope", "bv_fields:secret"))
+        self.assertEqual(node.request("GET", "/api/events?type=" + ",".join(events), headers=auditor).body.count(b"tok_approve"), len(events))
 
     def test_an_oversized_event_is_a_dead_letter_and_later_events_follow(self) -> None:
         topic = self.kafka.create_topic("products")

@@ -97,7 +97,7 @@ BUILDS = {
 BUILDS["asan-runtime"] = replace(BUILDS["asan"], folder=ROOT / "build-asan-runtime", options=(*BUILDS["asan"].options, "-Dapps=[]"))
 PROFILED_WARNINGS = "-Wno-maybe-uninitialized -Wno-missing-profile -Wno-stringop-overflow -Wno-stringop-overread"  # false, in libraries
 # The two stages of tools/profiled_build.py. They share a folder, because GCC finds a profile by the object's path.
-# Functions that the training does not reach are optimized as in a release build, and not for size.
+# Outside the cold libraries, functions that the training does not reach are optimized as in a release build, and not for size.
 BUILDS["profiled"] = Build(ROOT / "build-profiled", "2", f"{PROFILED_WARNINGS} -fprofile-partial-training",
                            ("-Db_pgo=use", "-Db_lto=true"))
 TRAINING = replace(BUILDS["profiled"], cpp_args="-Wno-maybe-uninitialized -fprofile-update=atomic", options=("-Db_pgo=generate", "-Db_lto=false"))

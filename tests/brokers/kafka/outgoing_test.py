@@ -3,7 +3,7 @@ import json
 import subprocess
 import unittest
 
-from bv_node import Node, eventually
+from bv_node import Node, binary, eventually
 from checked import bearer
 from kafka_case import KafkaCase, connector, wait_for_problem
 from kafka_cluster import MESSAGE_TOO_LARGE, PRODUCE, TOPIC_AUTHORIZATION_FAILED, UNKNOWN_TOPIC, needs_mock, rdkafka
@@ -69,7 +69,7 @@ class OutgoingTest(KafkaCase):
             for record in self.wait_for_records(topic, len(events)):
                 self.assertIn('"means":{"provider":"card","token":""', record["payload"])
                 self.assertNotIn("tok_approve", record["payload"])
-        auditor = bearer(node.key("auditor", "--role", "admin", "--scope", "*:any", "--scope", "bv_fields:secret"))
+        auditor = bearer(subprocess.check_output([binary(), "token", "auditor", "*:any", "bv_fields:secret"], text=True).strip())
         self.assertEqual(node.request("GET", "/api/events?type=" + ",".join(events), headers=auditor).body.count(b"tok_approve"), len(events))
 
     def test_an_oversized_event_is_a_dead_letter_and_later_events_follow(self) -> None:

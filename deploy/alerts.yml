@@ -245,7 +245,7 @@ groups:
           summary: The connector {{ $labels.connector }} has lost its position in {{ $value }} partitions
           description: >-
             They are stopped. Run `bv connectors show {{ $labels.connector }}` for the reason.
-            The runbook says where to resume them.
+            See docs/operating/runbooks.md for where to resume them.
 
       - alert: BitVelocityConnectorStalled
         expr: >-

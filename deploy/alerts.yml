@@ -245,7 +245,7 @@ groups:
           summary: The connector {{ $labels.connector }} has lost its position in {{ $value }} partitions
           description: >-
             They are stopped. Run `bv connectors show {{ $labels.connector }}` for the reason.
-            See docs/operating/runbooks.md for where to resume them.
+            Then choose where they resume. See docs/api/kafka.md.
 
       - alert: BitVelocityConnectorStalled
         expr: >-

@@ -90,6 +90,7 @@ class integrity_test(unittest.TestCase):
         b.start()
         write_lost_commands(a)
         self.assertEqual(self.findings(a), {("unreachable", "c")})
+        fill_carts(a, "last", 1)  # the node is killed before it stores that this command is committed
         a.kill()
         b.kill()
         shutil.rmtree(b.folder / "data")
@@ -123,11 +124,7 @@ class integrity_test(unittest.TestCase):
 
     @long_only
     def test_a_quarantine_survives_a_kill_and_the_runbook_saves_the_events(self):
-        def write_lost_commands(node):
-            fill_carts(node, "lost", 40)
-            fill_carts(node, "last", 1)  # its fsync stores the commit index of the others
-
-        a, b, c = self.diverge(self.start_cluster(), write_lost_commands)
+        a, b, c = self.diverge(self.start_cluster(), lambda node: fill_carts(node, "lost", 40))
         for node in (a, b, c):
             node.kill()
         a.spawn()
@@ -140,6 +137,7 @@ class integrity_test(unittest.TestCase):
             self.assertEqual(done.returncode, 0, done.stderr)
         saved.command = lambda: [binary(), "node", "--drill"]
         self.assertEqual(count_carts(saved.start(), "lost", 40), 40)
+        self.assertEqual(count_carts(saved, "last", 1), 1)
 
         self.assertEqual(a.stop(), 0)
         (a.folder / "data").rename(a.folder / "diverged")

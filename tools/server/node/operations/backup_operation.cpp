@@ -9,6 +9,7 @@
 #include <thread>
 
 #include "base/version.hpp"
+#include "runtime/integrity/log_integrity.hpp"
 #include "runtime/log/deployments.hpp"
 #include "runtime/log/event_log.hpp"
 #include "runtime/mirror/mirror.hpp"
@@ -218,7 +219,9 @@ class backup_operation final : public admin::operation {
       if (!replicated) return {};
       if (replicated->mirrored_cut) return end_at_mirrored_cut(replicated->mirrored_cut(), backup);
       if (!read.as_is && !is_stuck) return end_at_closed_time(*replicated, *store_.log, backup, now.stop);
-      return gathers ? end_at_known(backup, now.stop) : end_at_committed(backup);
+      BV_TRY(gathers ? end_at_known(backup, now.stop) : end_at_committed(backup));
+      if (!runtime::check_not_quarantined(*store_.log, replicated->shards)) end_at_last_stored(backup);
+      return {};
     };
     BV_TRY(choose_end(how));
     if (is_stuck && !gathers) end_at_durable(how);
@@ -266,6 +269,13 @@ class backup_operation final : public admin::operation {
       backup.through.push_back(backup.cut ? std::max(applied, backup.cut->last.at(i)) : applied);
     }
     return {};
+  }
+
+  /// For a quarantined node. A replica stores a commit index late, so the batches after it can be acknowledged and on
+  /// no other node. That also holds for the shards that it has not compared with the majority's yet.
+  void end_at_last_stored(storage::backup_options& backup) const {
+    for (storage::shard_id shard; shard.value < backup.through.size(); shard = shard.next())
+      backup.through[shard.value] = std::max(backup.through[shard.value], store_.log->bounds(shard).last);
   }
 
   void end_at_durable(storage::backup_options& backup) const {

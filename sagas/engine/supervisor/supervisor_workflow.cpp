@@ -157,8 +157,11 @@ void supervisor::on_decided(result<workflow_decision> decision) {
 result<run::proposal> supervisor::proposal_for(workflow_decision decision) {
   BV_ASSIGN(update_, take_update(decision));
   auto* const step = std::get_if<step_request>(&decision);
-  if (step && !step->retry && !step->calls.empty() && !working_.point_of_no_return_passed)
-    step->retry = settings().workflow_retry;
+  const auto& configured = settings().workflow_retry;
+  if (step && configured && !step->calls.empty() && !working_.point_of_no_return_passed) {
+    if (!step->retry) step->retry = configured;
+    if (step->retry_sets_only_delays) step->retry->attempts_max = configured->attempts_max;
+  }
   BV_ASSIGN(auto proposal, to_proposal(std::move(decision), settings()));
   if (working_.status == run::status::compensating) {
     update_.reset();

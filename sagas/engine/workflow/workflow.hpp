@@ -56,6 +56,8 @@ struct step_request {
   std::vector<std::string> accepted_codes = {};  ///< a compensation that fails with one of them counts as done
   duration heartbeat_timeout{};                  ///< of code calls; 0: none
   run::update update = {};
+
+  bool retry_sets_only_delays = false;  ///< `[sagas] default_retry` then decides the number of attempts
 };
 
 /// The function has returned.

@@ -25,6 +25,10 @@ saga("fetch", {
     return size
   end})
 
+saga("eager", {
+  input = {},
+  run = function(run) run:call(http("provider", "POST", {"items", "1"}), {retry_delay = milliseconds(10)}) end})
+
 saga("relay", {
   input = {document = {"text", max = 4194304}},
   run = function(run, input)
@@ -118,6 +122,12 @@ class limits_test(workflow_case):
         run = self.start("fetch", "persistent", calls=1, size=1)
         eventually("the sixth attempt has failed", lambda: any(step["failedAttempts"] >= 6 for step in self.state(run)["steps"]))
         self.assertEqual(self.state(run)["status"], "running")
+
+    def test_a_step_that_sets_only_its_delay_keeps_the_configured_attempts(self) -> None:
+        self.mock.respond = lambda request: Response(503)
+        self.deploy(CODE, '[sagas]\ndefault_retry = "persistent"')
+        self.start("eager", "one")
+        eventually("there is a seventh attempt", lambda: len(self.requests()) > 6)
 
 
 class cluster_test(workflow_case):

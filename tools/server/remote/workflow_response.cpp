@@ -187,6 +187,7 @@ sagas::step_request read_new_step(const catalog& known, const json_value& declar
   }
   step.accepted_codes = declared["compensationAccepts"].texts();
   step.retry = read_retry(declared, run);
+  step.retry_sets_only_delays = step.retry && !declared["attempts"];
   step.heartbeat_timeout = duration_of(declared["heartbeatTimeoutMs"]);
   step.timeout = duration_of(declared["timeoutMs"]);
   step.attempt_timeout = duration_of(declared["attemptTimeoutMs"]);

@@ -89,6 +89,7 @@ void read_retry_policy(lua_State* in, const step_usage& usage, sagas::step_reque
   if (attempts == 0 && first == duration{} && longest == duration{}) return;
   auto& retry = request.retry.emplace(usage.past_point_of_no_return ? sagas::default_undo_retry : sagas::default_retry);
   if (attempts != 0) retry.attempts_max = static_cast<std::uint32_t>(attempts);
+  request.retry_sets_only_delays = attempts == 0;
   if (first != duration{}) retry.first = first;
   if (longest != duration{} && longest < first) raise_misuse(in, "`retry_delay_max` must not be below `retry_delay`");
   retry.longest = longest != duration{} ? longest : std::max(retry.longest, retry.first);

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Makes the relocatable archive: bv, the libraries it loads except glibc, licence notices, checksums and a CycloneDX bill of materials.
 
-tools/package runs it. It prints the archive's path. XZ_OPT sets the compression."""
+tools/package runs it. It prints the archive's path. It uses gzip, because minimal systems lack xz."""
 import argparse
 import hashlib
 import json
@@ -160,13 +160,13 @@ def fill(tree: Path, installed: Path, build: Path, version: str) -> None:
 
 def make_archive(packages: Path, build: Path, version: str, changed_at: int) -> Path:
     name = f"bitvelocity-{version}-linux-{os.uname().machine}"
-    archive = packages / f"{name}.tar.xz"
+    archive = packages / f"{name}.tar.gz"
     with tempfile.TemporaryDirectory(prefix="bv-archive-") as scratch:
         folder = Path(scratch).resolve()
         for package in ("bitvelocity", "bitvelocity-doc"):
             output_of("dpkg-deb", "--extract", next(packages.glob(f"{package}_{version}_*.deb")), folder / "installed")
         fill(folder / name, folder / "installed", build, version)
-        output_of("tar", "--create", "--xz", "--file", archive, "--directory", folder, "--sort=name", f"--mtime=@{changed_at}",
+        output_of("tar", "--create", "--gzip", "--file", archive, "--directory", folder, "--sort=name", f"--mtime=@{changed_at}",
                   "--owner=0", "--group=0", "--numeric-owner", "--mode=u=rwX,go=rX", name)
     return archive
 

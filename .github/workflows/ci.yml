@@ -177,4 +177,4 @@ jobs:
       - name: Create the release
         run: |
           gh release create "$GITHUB_REF_NAME" --repo "$GITHUB_REPOSITORY" --verify-tag --notes "See CHANGELOG.md." \
-            ./*.deb bitvelocity-*-linux-*.tar.xz SHA256SUMS
+            ./*.deb bitvelocity-*-linux-*.tar.gz SHA256SUMS

@@ -25,11 +25,11 @@ class package_test(unittest.TestCase):
         cls.folder = Path(cls.enterClassContext(tempfile.TemporaryDirectory(prefix="bv-deploy-")))
         # It fails if lintian has an error or a warning.
         print(output_of(ROOT / "tools/package", "--build", os.environ.get("BV_BUILD", ROOT / "build"), "--out", cls.folder, "--version", "1.2",
-                        environment={"DPKG_DEB_COMPRESSOR_LEVEL": "0", "XZ_OPT": "-0 -T0"}))
+                        environment={"DPKG_DEB_COMPRESSOR_LEVEL": "0"}))
         for file in cls.folder.glob("*.deb"):
             output_of("dpkg-deb", "--raw-extract", file, cls.folder / file.name.partition("_")[0])
             output_of("dpkg-deb", "--extract", file, cls.folder / "all")
-        [archive] = cls.folder.glob("bitvelocity-1.2-linux-*.tar.xz")
+        [archive] = cls.folder.glob("bitvelocity-1.2-linux-*.tar.gz")
         cls.unpacked = cls.folder / "any place"
         cls.unpacked.mkdir()
         output_of("tar", "--extract", "--strip-components=1", "--file", archive, "--directory", cls.unpacked)
@@ -107,7 +107,7 @@ class package_test(unittest.TestCase):
         self.assertIn("Permission is hereby granted", (self.unpacked / "licences/preact.txt").read_text())
 
     def test_the_checksums_cover_the_downloads_and_the_files_of_the_archive(self) -> None:
-        for folder, expected in ((self.folder, {*self.folder.glob("*.deb"), *self.folder.glob("*.xz")}),
+        for folder, expected in ((self.folder, {*self.folder.glob("*.deb"), *self.folder.glob("*.gz")}),
                                  (self.unpacked, {file for file in self.unpacked.rglob("*") if file.is_file()})):
             checked = output_of("env", "--chdir", folder, "sha256sum", "--check", "SHA256SUMS", environment={"LC_ALL": "C"})
             self.assertEqual({folder / line.removesuffix(": OK") for line in checked.splitlines()}, expected - {folder / "SHA256SUMS"})

@@ -129,7 +129,7 @@ class machines_test(unittest.TestCase):
         self.assertEqual(self.stands(), [("2", 2), ("1", 1), ("1", 0)])
         self.on("b", "systemctl stop bitvelocity")
         self.roll(1, "nothing was changed", *upgrade, new)
-        self.roll(1, "after 1 s: ", "back", "--package", old, "--wait-s", 1)
+        self.roll(1, "after 15 s: ", "back", "--package", old, "--wait-s", 15)  # it also limits the unpacking of the package
         self.assertEqual(self.stands(), [("2", 2), ("1", 1), ("1", 0)], "no folder is given up while another node is away")
         self.on("b", "systemctl start bitvelocity")
         self.roll(0, "all nodes run 1", "back", "--package", old)
@@ -148,6 +148,7 @@ class machines_test(unittest.TestCase):
     def test_what_cannot_work_is_a_mistake_of_usage(self) -> None:
         one = self.package("1", binary())
         self.roll(2, "needs --previous", "upgrade", "--package", one)
+        self.roll(1, "did not finish within 1 s", "back", "--package", one, "--wait-s", 1, "--via", "sh -c 'exec tail -f /dev/null' {quoted}")
         self.roll(2, "each once", "back", "--package", one, "a")
         self.roll(2, "not a Debian format archive", "back", "--package", os.fspath(MACHINES / "a.toml"))
 

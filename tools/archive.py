@@ -28,12 +28,14 @@ BUILD_ONLY_MODULES = {"vite"}
 README = """BitVelocity {version} for Linux on {machine}, with glibc {glibc} or later
 
 This directory can be anywhere, and needs no installation. Add bin/ to PATH, or link to bin/bv.
+A node stores its data in its working directory. Run these commands in another directory, so that an upgrade keeps the data:
 
-  bin/bv --help
-  bin/bv node --config examples/single.toml    a node with a sample shop, on http://127.0.0.1:8080/shop
-  bin/bv new tables --lua                      your own service: doc/docs/start/first-service.md
+  bv --help
+  bv node --config THIS_DIRECTORY/examples/single.toml    a node with a sample shop, on http://127.0.0.1:8080/shop
+  bv new tables --lua                                     your own service: doc/docs/start/first-service.md
 
-doc/README.md        the manual
+doc/README.md        the manual. Where it says build/bv, use bv; deploy/ is doc/deploy/. Links to source files need a checkout
+share/               man pages, and completion for bash and zsh
 licences/            the notices of BitVelocity and of everything that it includes
 sbom.cdx.json        the bill of materials. The source of each Debian package is at https://snapshot.debian.org
 SHA256SUMS           check the files with: sha256sum --check --quiet SHA256SUMS
@@ -129,6 +131,8 @@ def add_notices(folder: Path, components: list[Component]) -> None:
     shutil.copyfile(ROOT / "deploy/debian/copyright", folder / "bitvelocity.txt")
     for component in components:
         heading = f"{component.name} {component.version} {component.licence}".strip()
+        if not component.notices:
+            heading += f"\n\nThis package declares its licence but has no licence file. See https://www.npmjs.com/package/{component.name}"
         with (folder / f"{component.name.lstrip('@').replace('/', '-')}.txt").open("ab") as file:
             file.write(b"\n\n".join([heading.encode(), *(notice.read_bytes() for notice in component.notices), b""]))
 

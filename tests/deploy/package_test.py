@@ -84,7 +84,7 @@ class package_test(unittest.TestCase):
 
     def test_the_manual_and_the_examples_can_be_used_where_they_lie(self) -> None:
         manual = self.folder / "bitvelocity-doc/usr/share/doc/bitvelocity"
-        for page in (ROOT / "docs").rglob("*.md"):
+        for page in [*(ROOT / "docs").rglob("*.md"), *ROOT.glob("*.md")]:
             self.assertEqual((manual / page.relative_to(ROOT)).read_bytes(), page.read_bytes())
         self.assertIn("canary", output_of(manual / "deploy/machines/roll", "--help"))
 

@@ -243,6 +243,20 @@ class node_test(unittest.TestCase):
                          ["http", "request failed", "GET", "/api/catalog/products", "503", "too_many_connections"])
         self.assertNotIn("secret", node.log)
 
+    def test_other_users_cannot_read_a_new_data_directory(self):
+        self.addCleanup(os.umask, os.umask(0))
+        self.assertEqual((self.node().start().folder / "data").stat().st_mode & 0o777, 0o750)
+
+    def test_missing_time_zone_data_is_reported(self):
+        hidden = ["unshare", "--mount", "sh", "-c", 'mount -t tmpfs none /usr/share/zoneinfo && exec "$@"', "sh"]
+        if subprocess.run([*hidden, "true"], capture_output=True).returncode:
+            self.skipTest("it needs a mount namespace")
+        node = self.node().start()
+        self.assertEqual(node.stop(), 0)
+        self.assertNotIn("tzdata", node.log)
+        node.command = lambda: [*hidden, binary(), "node"]
+        node.start().expect_logged("tzdata is not installed")
+
     def test_clients_can_not_take_the_last_file_descriptors(self):
         node = self.node().start()
         resource.prlimit(node.process.pid, resource.RLIMIT_NOFILE, (256, 256))

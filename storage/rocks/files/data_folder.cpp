@@ -1,6 +1,7 @@
 #include "storage/rocks/files/data_folder.hpp"
 
 #include <fcntl.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <cerrno>
@@ -31,20 +32,25 @@ std::error_code sync_above(const std::string& folder, disk* seam) {
   return {};
 }
 
-}  // namespace
-
-result<void> make_data_folder(const std::string& path, disk* seam) {
+result<void> make_synced_folder(const std::string& path, disk* seam, mode_t mode) {
   std::error_code code;
   const auto whole = fs::absolute(path, code).lexically_normal();
   const auto folder = whole.has_filename() ? whole : whole.parent_path();
   const auto above = folder.parent_path();
   if (code) return no_data_folder(path, code);
-  if (above != folder && !fs::exists(above, code)) BV_TRY(make_data_folder(above.string(), seam));
-  fs::create_directory(folder, code);
+  if (above != folder && !fs::exists(above, code)) BV_TRY(make_synced_folder(above.string(), seam, ACCESSPERMS));
+  const int why = ::mkdir(folder.c_str(), mode) == 0 ? 0 : errno;
+  if (why != 0 && !fs::is_directory(folder, code)) code = {why, std::generic_category()};
   // Also if it was there: whoever made it may have been killed before this.
   if (!code) code = sync_above(above.string(), seam);
   if (code) return no_data_folder(path, code);
   return {};
+}
+
+}  // namespace
+
+result<void> make_data_folder(const std::string& path, disk* seam) {
+  return make_synced_folder(path, seam, S_IRWXU | S_IRGRP | S_IXGRP);
 }
 
 }  // namespace bv::storage

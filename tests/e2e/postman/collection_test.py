@@ -31,6 +31,8 @@ class collection_test(unittest.TestCase):
         self.assertCountEqual(items, [(method.upper(), re.sub(r"\{(\w+)\}", r":\1", path))
                                       for path, operations in document["paths"].items() for method in operations if method != "parameters"])
 
+        self.assertIsInstance(json.loads(items["POST", "/api/cart/items"]["request"]["body"]["raw"])["quantity"], int)
+
         collection["item"] = [items["POST", "/api/cart/items"], items["GET", "/api/cart"]]
         collection["item"][0]["request"]["body"]["raw"] = json.dumps({"sku": "MUG-1", "quantity": 2})
         (folder / "cart.json").write_text(json.dumps(collection))

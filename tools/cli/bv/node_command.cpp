@@ -280,6 +280,8 @@ int run_node_command(const node_command_options& options) {
     log.write(log_level::warning, "node",
               "this is a drill: outgoing connections fail, and [cluster] seeds, [region] and [backup] have no effect");
   warn_if_files_are_few(*config, runs, log);
+  if (std::error_code ignored; !std::filesystem::exists("/usr/share/zoneinfo/UTC", ignored))
+    log.write(log_level::warning, "node", "tzdata is not installed, so time zones use older built-in rules");
   return run(*config, runs, signals, log, report);
 }
 

@@ -92,8 +92,8 @@ result<void> settle_contracts_after_crash(storage::store_options options) {
 void report_data_format(unsigned stored, unsigned configured, logger& log) {
   if (stored < configured)
     log.write(log_level::info, "storage",
-              "the log will be converted to data format 2, which versions up to 0.3.0 cannot open. To prevent that, "
-              "set [storage] format = 1 before the start");
+              "the log will be converted to data format 2 once a shard has enough batches to compress. Versions up to "
+              "0.3.0 cannot open that format. To prevent the conversion, set [storage] format = 1 before the start");
   else if (stored > configured)
     log.write(log_level::warning, "storage",
               "[storage] format = 1 allows no rollback, because the log already has data format 2. Remove the "

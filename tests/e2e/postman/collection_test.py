@@ -31,7 +31,7 @@ class collection_test(unittest.TestCase):
         self.assertCountEqual(items, [(method.upper(), re.sub(r"\{(\w+)\}", r":\1", path))
                                       for path, operations in document["paths"].items() for method in operations if method != "parameters"])
 
-        self.assertIsInstance(json.loads(items["POST", "/api/cart/items"]["request"]["body"]["raw"])["quantity"], int)
+        self.assertEqual([name for name, item in items.items() if re.search("<(long|integer|string)>", json.dumps(item["request"].get("body")))], [])
 
         collection["item"] = [items["POST", "/api/cart/items"], items["GET", "/api/cart"]]
         collection["item"][0]["request"]["body"]["raw"] = json.dumps({"sku": "MUG-1", "quantity": 2})

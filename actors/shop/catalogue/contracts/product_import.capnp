@@ -37,7 +37,7 @@ struct Begin {
   timeZone @6 :Text $Bv.optional $Bv.maxLength(40) $Bv.example("\"Europe/Berlin\"") $Bv.doc("Time zone for dates without an offset.");
   headings @7 :List(Heading) $Bv.optional $Bv.maxLength(300) $Bv.doc("Maps non-standard headings in the file to columns. Without any, Shopify and WooCommerce exports are detected.");
   pictures @8 :Bool $Bv.doc("Gives products the pictures that a Shopify or WooCommerce export links to. Fetch them with DownloadImportPicture.");
-  stock @9 :Bool $Bv.doc("The import sets the available units of existing products, and changes nothing else. Only beginStock starts one.");
+  stock @9 :Bool $Bv.example("false") $Bv.doc("The import sets the available units of existing products, and changes nothing else. Only beginStock starts one.");
 }
 
 struct BeginStock { file @0 :Begin; }

@@ -267,7 +267,7 @@ def repl(node: Node, wishes: list[Wish], token: str) -> list[str | None]:
         return {"state": actor + ".state", "history": actor + ":history()"}.get(wish["kind"])
 
     lines = [f'do local ok, why = pcall(function() return {one} end) print(ok and "" or why.code) end' for one in map(expression, wishes) if one]
-    done = run(binary(), "repl", "--connect", rpc_place(node, token), "--token", token, "--tenant", "default", "-", text="\n".join(lines))
+    done = run(binary(), "repl", "--connect", rpc_place(node, token), "--token", token, "-", text="\n".join(lines))
     told = iter(done.stdout.splitlines() if done.returncode == 0 else [refusal_in(done.stderr)] * len(lines))
     return [next(told) if expression(one) else None for one in wishes]
 

@@ -13,7 +13,7 @@ from unittest.mock import patch
 TOOLS = Path(__file__).resolve().parents[2] / "tools"
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(TOOLS))
-from builds import BUILDS, UNIT_TIMES, unit_times
+from builds import BUILDS, TESTED_COMPILER, UNIT_TIMES, ask_compiler, unit_times
 from testing.groups import Group, Test, read_groups, table_errors
 from testing.results import Cases, Report, cases_of
 
@@ -89,6 +89,8 @@ class builds_test(unittest.TestCase):
             Path(folder, "main.cpp").touch()
             build = Path(folder, "build")
             default, release = {"-O1"}, {"-O2", "-Wno-maybe-uninitialized"}
+            if ask_compiler("-dumpversion") != TESTED_COMPILER:
+                default.add("-Wno-maybe-uninitialized")
             for kind, expected in (("default", default), ("release", release), ("default", default)):
                 replace(BUILDS[kind], folder=build).configure(tests=False)
                 subprocess.run(["ninja", "-C", build, "build.ninja"], check=True, capture_output=True)

@@ -135,7 +135,8 @@ int step_consensus::step(raft_event event, std::span<const entry_label> entries)
   if (const storage::hard_state state{term_number{raft_->current_term}, raft_->voted_for}; state != hard_) save(state);
   if (leads() != was_leader) {
     followers_.clear();
-    leads_since_ms_ = event.time;
+    leads_since_ms_ = ticked_ms_ = event.time;
+    stall_ = {};
     if (leads() && begin_term_if_unelected()) update.messages.n = 0;  // they have the previous term
     track_followers();
   }

@@ -70,6 +70,7 @@ class step_consensus final : public libraft_consensus {
   void track_followers();
   [[nodiscard]] std::uint64_t match_of(server_id who) const;
   [[nodiscard]] bool is_silent(const follower_progress& follower) const;
+  [[nodiscard]] std::uint64_t listened_until_ms() const;
   [[nodiscard]] result<void> check_change(std::string_view what) const;
   result<void> submit_change(configuration changed, std::string_view what);
   result<void> submit_role(server_id who, server_role role);
@@ -82,7 +83,10 @@ class step_consensus final : public libraft_consensus {
   std::uint64_t next_ticket_ = 1;
   std::optional<std::pair<server_id, take_over>> take_over_;  ///< until the writes are complete
 
-  std::uint64_t leads_since_ms_ = 0;
+  std::uint64_t leads_since_ms_ = 0, ticked_ms_ = 0;
+  struct {
+    std::uint64_t began_ms = 0, excused_until_ms = 0;
+  } stall_;  ///< the leader's last long gap between two ticks
   std::map<server_id, follower_progress> followers_;
   std::optional<server_id> promoted_;          ///< while it catches up
   std::optional<std::uint64_t> change_index_;  ///< until that entry is committed

@@ -39,8 +39,13 @@ std::uint64_t step_consensus::match_of(server_id who) const {
   return match;
 }
 
+/// After a stall, the responses of that time are still unread. For one timeout, silence counts only up to its start.
+std::uint64_t step_consensus::listened_until_ms() const {
+  return world_.now_ms() < stall_.excused_until_ms ? stall_.began_ms : world_.now_ms();
+}
+
 bool step_consensus::is_silent(const follower_progress& follower) const {
-  return world_.now_ms() - follower.heard_ms > raft_->election_timeout;
+  return follower.heard_ms + raft_->election_timeout < listened_until_ms();
 }
 
 std::optional<follower_view> step_consensus::follower(server_id who) const {
@@ -51,7 +56,10 @@ std::optional<follower_view> step_consensus::follower(server_id who) const {
 
 void step_consensus::check_followers() {
   const auto now_ms = world_.now_ms();
-  raft_->election_timer_start = now_ms - std::min<std::uint64_t>(now_ms - leads_since_ms_, raft_->election_timeout);
+  if (const auto previous_ms = std::exchange(ticked_ms_, now_ms); now_ms - previous_ms > raft_->election_timeout / 2)
+    stall_ = {.began_ms = previous_ms, .excused_until_ms = now_ms + raft_->election_timeout};
+  const auto until_ms = listened_until_ms();
+  raft_->election_timer_start = until_ms - std::min<std::uint64_t>(until_ms - leads_since_ms_, raft_->election_timeout);
   for (auto& [who, progress] : followers_)
     if (is_silent(progress)) progress.is = pace::probing;
 }

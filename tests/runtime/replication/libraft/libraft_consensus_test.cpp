@@ -312,6 +312,16 @@ TEST_CASE("libraft 18: a leader steps down between one and two election timeouts
   CHECK(one.raft.view().is == standing::follower);
 }
 
+TEST_CASE("libraft 18: a leader that was busy has one election timeout to read the responses") {
+  instance one;
+  one.serve();
+  one.pass(1000);
+  for (int i = 0; i < 9; ++i) one.pass(10);
+  CHECK(one.raft.view().is == standing::leader);
+  for (int i = 0; i < 2; ++i) one.pass(10);
+  CHECK(one.raft.view().is == standing::follower);
+}
+
 TEST_CASE("libraft 19: heartbeats to a silent follower do not repeat its entries") {
   instance one;
   one.serve();

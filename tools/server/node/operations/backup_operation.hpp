@@ -70,6 +70,7 @@ struct backup_region {
 /// In a cluster the backup is a consistent cut with everything that any node had acknowledged when it was requested.
 /// With `as_is`, for a node without a quorum, it has everything that this node knows to be committed, and records the
 /// latest cut that the node knows. A full disk implies `as_is`, except for an upload; the result then has "as_is".
+/// On a quarantined node, `as_is` also includes the batches that it has stored but does not know to be committed.
 /// A node that lacks shards reads them from their replicas, and fails with `shard_unavailable` if it reaches none.
 /// In a follower region it is always the node's applied cut. Errors: `bad_arguments`,
 /// `backup_inside_data_dir` (invalid), `not_level` (unavailable), and those of storage::back_up().

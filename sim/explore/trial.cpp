@@ -72,8 +72,8 @@ json::object points_message(const fault_points& found) {
   json::array points, timeouts;
   for (const auto& point : found.points)
     points.emplace_back(json::array{point.label, point.at.count(), point.run, point.event, point.entity_id, point.nth,
-                                    point.shard, point.service, point.call_id, point.method, point.path, point.may_fail,
-                                    point.client, point.step, point.was_rejected});
+                                    point.shard, point.ends_timer, point.service, point.call_id, point.method,
+                                    point.path, point.may_fail, point.client, point.step, point.was_rejected});
   for (const auto timeout : found.timeouts) timeouts.emplace_back(timeout.count());
   return {{"points", std::move(points)}, {"timeouts", std::move(timeouts)}};
 }
@@ -82,9 +82,9 @@ void read_points_message(const json::object& message, fault_points& into) {
   for (const auto& point : message.at("points").as_array())
     into.points.push_back({text_of(point.at(0)), time_in(point.at(1)), text_of(point.at(2)), text_of(point.at(3)),
                            text_of(point.at(4)), point.at(5).to_number<std::uint32_t>(),
-                           point.at(6).to_number<std::uint16_t>(), text_of(point.at(7)), text_of(point.at(8)),
-                           text_of(point.at(9)), text_of(point.at(10)), point.at(11).as_bool(), text_of(point.at(12)),
-                           point.at(13).to_number<std::uint32_t>(), point.at(14).as_bool()});
+                           point.at(6).to_number<std::uint16_t>(), point.at(7).as_bool(), text_of(point.at(8)),
+                           text_of(point.at(9)), text_of(point.at(10)), text_of(point.at(11)), point.at(12).as_bool(),
+                           text_of(point.at(13)), point.at(14).to_number<std::uint32_t>(), point.at(15).as_bool()});
   for (const auto& timeout : message.at("timeouts").as_array()) into.timeouts.push_back(time_in(timeout));
 }
 

@@ -37,6 +37,7 @@ class point_finder {
     point.event = point.label;
     point.entity_id = id;
     point.shard = record.shard.value;
+    point.ends_timer = type != "saga." && record.wake_before != timestamp{} && record.wake_before <= record.decided_at;
     for (const auto& event : record.events) ids_by_event_[type + std::string(event.name)].insert({id, records_});
     ++records_;
     // As trigger::event_match counts.

@@ -19,6 +19,7 @@ struct fault_point {
   std::string event = {}, entity_id = {};
   std::uint32_t nth = 1;
   std::uint16_t shard = 0;
+  bool ends_timer = false;  ///< its entity is no saga, and had a timer that was due
 
   // Of a call to a scripted service.
   std::string service = {}, call_id = {}, method = {}, path = {};

@@ -123,6 +123,9 @@ bool with_several_followers(const plan& base, const fault_point& point, const in
 bool with_live_workload(const plan& base, const fault_point& point, const inventory& domains) {
   return domains.generates_requests() && on_one_node(base, point, domains);
 }
+bool at_timer(const plan& base, const fault_point& point, const inventory& domains) {
+  return point.ends_timer && with_live_workload(base, point, domains);
+}
 bool at_generated_request(const plan&, const fault_point& point, const inventory& domains) {
   return point.is_request() && domains.generates_requests() && domains.workloads.empty();
 }
@@ -248,11 +251,18 @@ void lose_writes_before_request(faulted_plan& target) {
 void pause_node(faulted_plan& target) {
   const auto length = beyond_timeout(target, pause_max);
   target.what.time.chaos += length;
-  if (!target.domains.generates_requests() || target.attempt % 2 == 1) return add(target, 0, pause_fault{length});
-  // If a timer caused the event, it is now late, and requests can overtake it.
-  const auto before = std::max<duration>(time_of(target.point) - 20ms, {});
-  target.what.faults.push_back({space::at_time(before), 0, pause_fault{1500ms}});
-  continue_live(target, before, before + 1s, true);
+  add(target, 0, pause_fault{length});
+}
+
+/// The clock jumps past the timer, and commands for its entity arrive before it fires. After a pause or a restart, the
+/// timer would come first.
+void overtake_timer(faulted_plan& target) {
+  const auto lead = std::chrono::ceil<std::chrono::milliseconds>(2 * target.what.journal_write.max) + 100ms;
+  const auto before = std::max<duration>(time_of(target.point) - lead, 1ms);
+  target.what.faults.push_back({space::at_time(before), 0, clock_fault{{.ahead_by = 3s}}});
+  continue_live(target, before, before + 1ms, true);
+  const auto type = target.point.event.substr(0, target.point.event.find('.'));
+  target.live->target = entity_key::trusted(entity_key::default_tenant, type, target.point.entity_id);
 }
 
 void stop_all_nodes(faulted_plan& target) {
@@ -344,6 +354,7 @@ constexpr std::array all_recipes{
     recipe{"crash_node", 1, at_event, crash_node},
     recipe{"crash_on_slow_disk", 2, on_one_node, crash_on_slow_disk},
     recipe{"pause_node", 2, on_one_node, pause_node},
+    recipe{"overtake_timer", 2, at_timer, overtake_timer},
     recipe{"stop_all_nodes", 4, allows_outage, stop_all_nodes},
     recipe{"stop_service", 4, allows_service_outage, stop_service},
     recipe{"isolate_leader", 1, in_cluster, isolate_leader},

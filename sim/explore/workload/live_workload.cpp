@@ -119,7 +119,8 @@ duration live_workload::next_stop() {
 std::optional<client_script> live_workload::request() {
   std::optional<client_script> chosen;
   const bool in_burst = wanted_.is_burst && actions_ <= burst_actions;
-  if (!wanted_.focus.empty() && random_.percent(75)) chosen = repetition_of_focus();
+  if (wanted_.target && in_burst) chosen = command(&*wanted_.target);
+  if (!chosen && !wanted_.focus.empty() && random_.percent(75)) chosen = repetition_of_focus();
   if (!chosen && random_.percent(in_burst ? 15 : style_.cancel_percent)) chosen = cancellation();
   if (!chosen && random_.percent(style_.signal_percent)) chosen = signal(true);
   if (!chosen && random_.percent(in_burst ? 10 : 3)) chosen = signal(false);

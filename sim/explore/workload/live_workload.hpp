@@ -28,6 +28,7 @@ struct extension {
   bool is_burst = false;
   /// A client of the plan, or empty. Most requests repeat that client's, often with one value changed.
   std::string focus = {};
+  std::optional<entity_key> target = {};       ///< if set, the requests of a burst are commands for this entity
   std::set<std::string> unstarted_sagas = {};  ///< it starts no runs of these
 };
 

@@ -8,11 +8,11 @@ import tempfile
 import unittest
 from pathlib import Path
 
-from bv_node import binary, build_kind
+from bv_node import binary
 
 BV = binary().resolve()
 CORRECT = (Path(__file__).parent / "seat.lua").read_text()
-# Without this line the domain relies on its timer, which is late after a fault such as a pause or a clock jump.
+# Without this line the domain relies on its timer, which is late after a clock jump or with a slow disk.
 EXPIRY_CHECK = 'if context.now > state.expires_at then reject("hold_expired", "the hold has expired") end'
 
 
@@ -33,14 +33,12 @@ class lua_domain_test(unittest.TestCase):
         return self.sim(source, "explore", *limits, "--seed", "1", "--jobs", "1", "--no-state", "--out", "found",
                         exit_code=exit_code)
 
-    def test_a_planted_bug_is_found_within_a_minute_and_replays(self):
-        if build_kind() == "instrumented":
-            self.skipTest("an instrumented build makes a tenth of the runs in that time")
+    def test_a_planted_bug_is_found_within_fifty_runs_and_replays(self):
         self.assertIn(EXPIRY_CHECK, CORRECT)
         planted = CORRECT.replace(EXPIRY_CHECK, "")
-        finding = self.explore(planted, "--cpu-seconds", "60", "--stop-at-first", exit_code=1)["findings"][0]
+        finding = self.explore(planted, "--runs", "50", "--stop-at-first", exit_code=1)["findings"][0]
         self.assertEqual(finding["invariant"], "sold_in_time")
-        self.assertLess(finding["cpu_seconds"], 60)
+        self.assertLessEqual(finding["run"], 50)
         scenario = self.folder / finding["file"]
         lines = scenario.read_text().splitlines(keepends=True)
         scenario.write_text("".join(line for line in lines if not line.startswith("expect_violation")))

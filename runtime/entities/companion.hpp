@@ -5,6 +5,7 @@
 
 #include "runtime/entities/aggregate.hpp"
 #include "runtime/gateway.hpp"
+#include "runtime/metrics.hpp"
 #include "runtime/random.hpp"
 
 namespace bv::runtime {
@@ -33,6 +34,11 @@ class companion_services {
   /// Wraps a handler so that another thread may call it, once: it then runs on the shard's actor, if the
   /// companion is still there.
   virtual std::function<void(result<bytes>)> on_shard(std::function<void(result<bytes>)> handler) = 0;
+  /// Runs `work`, which may be slow, at once; or in a later turn, if the shard's other messages have waited too long.
+  virtual void run_in_slice(std::function<void(bool was_postponed)> work) { work(false); }
+  /// Adds one to `total`, unless a change of leader discards a state that the companion has received.
+  /// `total` must outlive the shard.
+  virtual void count_at_commit(counter& total) { total.add(); }
   /// False if a state or response that the companion has received may not be committed yet.
   [[nodiscard]] virtual bool all_committed() const { return true; }
   /// Runs `action` in a later turn, once all that the companion has received is committed; never, if the journal fails.

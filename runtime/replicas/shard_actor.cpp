@@ -131,7 +131,14 @@ void shard_actor::serve(member_request& waiting) {
     remaining_ms -= static_cast<std::uint32_t>(std::min<std::int64_t>(remaining_ms, waited_ms));
     member_->on_frame(frame.from, std::move(frame.content));
   };
-  std::visit(overloaded{serve_forwarded, [this](auto& local) { member_->deliver(std::move(local)); }}, waiting);
+  std::visit(overloaded{serve_forwarded, [](run_action& work) { work.action(); },
+                        [this](auto& local) { member_->deliver(std::move(local)); }},
+             waiting);
+}
+
+void shard_actor::run_in_slice(std::function<void(bool was_postponed)> work) {
+  if (!requests_) return work(false);
+  requests_->add(run_action{std::bind_front(std::move(work), requests_->is_used_up())});
 }
 
 namespace {

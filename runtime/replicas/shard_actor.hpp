@@ -117,8 +117,8 @@ class shard_actor final : public inline_actor, private shard_host, private repli
   }
 
  private:
-  /// The frame is a command or a read from another node.
-  using member_request = std::variant<admitted_command, admitted_view, peer_frame>;
+  /// The frame is a command or a read from another node. The action runs a saga's function.
+  using member_request = std::variant<admitted_command, admitted_view, peer_frame, run_action>;
 
   caf::behavior lone_behavior();
   caf::behavior member_behavior();
@@ -131,6 +131,7 @@ class shard_actor final : public inline_actor, private shard_host, private repli
   }
   void post(std::function<void()> action) override;
   void post_seal(std::function<void()> action, bool is_awaited) override;
+  void run_in_slice(std::function<void(bool was_postponed)> work) override;
   std::shared_ptr<const shard_door> door() override;
   void post_after(duration delay, std::function<void()> action) override;
   void post_alarm(duration delay, std::function<void()> action, std::weak_ptr<const bool> wanted) override;

@@ -51,6 +51,7 @@ struct pipelined_batch {
   std::vector<withheld_receipt> receipts;
   std::vector<withheld_view> views;
   std::vector<release_handler> on_release;  ///< see companion_host.cpp; bounded by the calls that sagas have open
+  std::vector<counter*> counts;             ///< each gets one more at the commit
   timestamp sealed_at;
   std::int64_t record_count = 0;
   std::size_t views_size_bytes = 0;  ///< of the states in `views`
@@ -90,6 +91,7 @@ class commit_pipeline {
   /// Holds an answer back until `index`, which must not be committed.
   void withhold(storage::log_index index, withheld_receipt answer);
   void withhold(storage::log_index index, withheld_view answer);
+  void withhold(storage::log_index index, counter& total) { batch_at(index).counts.push_back(&total); }
   void withhold(storage::log_index index, release_handler action) {
     batch_at(index).on_release.push_back(std::move(action));
   }

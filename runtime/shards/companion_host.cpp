@@ -76,6 +76,18 @@ std::function<void(result<bytes>)> companion_host::on_shard(std::function<void(r
   };
 }
 
+void companion_host::run_in_slice(std::function<void(bool was_postponed)> work) {
+  around_.host.run_in_slice([alive = std::weak_ptr(alive_), work = std::move(work)](bool was_postponed) {
+    if (!alive.expired()) work(was_postponed);
+  });
+}
+
+/// A single node has no other leader that could repeat the work.
+void companion_host::count_at_commit(counter& total) {
+  if (around_.order != nullptr || !awaits_release()) return total.add();
+  shard_.pipeline_.withhold(depends_on_, total);
+}
+
 bool companion_host::all_committed() const {
   if (awaits_release() && !mutated("barrier-omits-own-batch")) return false;
   return !around_.order || around_.order->uncommitted() == 0;

@@ -29,6 +29,8 @@ class companion_host final : public companion_services {
   void set_alarm(duration delay, std::function<void()> action) override;
   void cancel_alarm() override { alarm_.reset(); }
   std::function<void(result<bytes>)> on_shard(std::function<void(result<bytes>)> handler) override;
+  void run_in_slice(std::function<void(bool was_postponed)> work) override;
+  void count_at_commit(counter& total) override;
   [[nodiscard]] bool all_committed() const override;
   void when_committed(std::function<void()> action) override;
 

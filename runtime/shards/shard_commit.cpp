@@ -118,6 +118,7 @@ void shard::commit(pipelined_batch& batch) {
     around_.committed.on_committed(id_, std::move(batch.written));
   }
 
+  for (auto* const total : batch.counts) total->add();
   for (auto& waiting : batch.receipts)
     if (waiting.handler) reply(waiting.handler, std::move(waiting.answer), waiting.admitted);
   for (auto& waiting : batch.views)

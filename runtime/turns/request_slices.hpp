@@ -28,7 +28,10 @@ class request_slices {
   request_slices(const request_slices&) = delete;
   request_slices& operator=(const request_slices&) = delete;
 
-  /// Handles the request now, or in a later slice.
+  /// Whether add() would postpone a request.
+  [[nodiscard]] bool is_used_up() const { return is_used_up_; }
+
+  /// Handles the request now, or in a later slice. A handler may add requests too.
   void add(Request request) {
     if (is_used_up_) return waiting_.push_back(std::move(request));
     handle(request);
@@ -44,7 +47,7 @@ class request_slices {
     const auto began = around_.now();
     around_.handle(request);
     used_ += around_.now() - began;
-    if (used_ < around_.slice) return;
+    if (used_ < around_.slice || is_used_up_) return;
     is_used_up_ = true;
     around_.post([this] { begin_slice(); });
   }

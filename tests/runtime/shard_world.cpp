@@ -59,7 +59,8 @@ void shard_world::open() {
                                                                         .notes = notes_,
                                                                         .flight = flight,
                                                                         .tracing = &tracing,
-                                                                        .order = order_.get()});
+                                                                        .order = order_.get(),
+                                                                        .own = own_});
   REQUIRE(shard_->start().has_value());
   run_mail();
 }

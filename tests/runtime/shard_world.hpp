@@ -23,7 +23,10 @@ inline constexpr storage::shard_id only_shard{0};
 
 /// One shard without CAF, on virtual time and a disk that completes writes when told. A mailbox turn
 /// runs what is posted, until nothing is; the disk and recoveries move only by hand.
-class shard_world final : public runtime::shard_host, public runtime::commit_listener, public runtime::gateway {
+class shard_world final : public runtime::shard_host,
+                          public runtime::commit_listener,
+                          public runtime::gateway,
+                          public runtime::own_shard_gateway {
  public:
   explicit shard_world(runtime::limits bounds = {},
                        std::shared_ptr<const runtime::aggregate_type> counters = make_counter(),
@@ -56,6 +59,11 @@ class shard_world final : public runtime::shard_host, public runtime::commit_lis
   void crash_and_restart();
   /// Restarts the shard with a commit_order, as on a single node.
   void use_commit_order();
+  /// Restarts the shard so that sagas learn their states at the decision (ADR 0070).
+  void use_own_gateway() {
+    own_ = this;
+    crash_and_restart();
+  }
   /// As send(), from a saga that accepts a response at append.
   answer send_as_saga(const entity_key& entity, counter::command command);
   std::int64_t sum_of(std::string id);
@@ -88,6 +96,9 @@ class shard_world final : public runtime::shard_host, public runtime::commit_lis
     committed_kinds.push_back(batch.kinds);
   }
   void ask(runtime::command_request request, runtime::receipt_handler answer) override;
+  void ask_own_shard(runtime::command_request request, runtime::receipt_handler answer, std::uint64_t) override {
+    ask(std::move(request), std::move(answer));
+  }
   void view(runtime::view_request request, runtime::view_handler answer) override;
   void when_current(timestamp deadline, std::function<void(result<void>)> done) override;
 
@@ -117,6 +128,7 @@ class shard_world final : public runtime::shard_host, public runtime::commit_lis
   std::deque<std::function<void()>> background_;
   std::optional<runtime::unreplicated_log> log_;
   bool has_order_ = false;
+  runtime::own_shard_gateway* own_ = nullptr;
   std::unique_ptr<runtime::commit_order> order_;
   std::unique_ptr<runtime::shard> shard_;
 };

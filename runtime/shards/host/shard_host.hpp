@@ -48,6 +48,8 @@ class shard_host {
   /// As post(), for an action that only seals the open batch. It may also wait for other shards' work, which often adds
   /// to the batch; for less time if a saga waits for the append.
   virtual void post_seal(std::function<void()> action, bool /*is_awaited*/) { post(std::move(action)); }
+  /// Runs `work` at once, unless it must wait for a later time slice (turns/request_slices.hpp).
+  virtual void run_in_slice(std::function<void(bool was_postponed)> work) { work(false); }
   virtual std::shared_ptr<const shard_door> door() = 0;
   virtual void post_after(duration delay, std::function<void()> action) = 0;
   /// As post_after(). The action is dropped once `wanted` has expired.

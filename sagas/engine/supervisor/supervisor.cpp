@@ -318,11 +318,11 @@ void supervisor::advanced(const runtime::receipt& done, bool reread) {
 void supervisor::count_status() {
   auto& counted = engine_->measured;
   switch (latest_.status) {
-    case run::status::completed: return counted.completed.add();
-    case run::status::compensated: return counted.compensated.add();
-    case run::status::cancelled: return counted.cancelled.add();
+    case run::status::completed: return services_.count_at_commit(counted.completed);
+    case run::status::compensated: return services_.count_at_commit(counted.compensated);
+    case run::status::cancelled: return services_.count_at_commit(counted.cancelled);
     case run::status::parked: {
-      counted.parked.add();
+      services_.count_at_commit(counted.parked);
       const bool at_step = latest_.current < latest_.steps.size();
       const auto fault = (at_step ? latest_.steps[latest_.current].fault : latest_.fault).value_or(run::fault{});
       const auto failed = at_step ? "step '" + fault.step + "'" : "its function";

@@ -97,12 +97,14 @@ void supervisor::resume() {
     return working_.status == run::status::compensating && working_.replans ? keep_stored_compensations(found.error())
                                                                             : give_up(found.error());
   resuming_ = true;
-  if (!definition_->function->is_remote() || services_.all_committed()) return run_function();
-  services_.when_committed([this, epoch = epoch_] {
+  const auto run = [this, epoch = epoch_](bool was_postponed) {
     if (epoch != epoch_) return;
     run_function();
-    drive();
-  });
+    if (was_postponed) drive();
+  };
+  if (!definition_->function->is_remote()) return services_.run_in_slice(run);
+  if (services_.all_committed()) return run(false);
+  services_.when_committed([run] { run(true); });
 }
 
 void supervisor::run_function() {

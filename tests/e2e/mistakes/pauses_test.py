@@ -29,6 +29,16 @@ def leader_changes(cluster):
     return [metrics_of(node)["bv_leader_changes_total"] for node in cluster.nodes.values()]
 
 
+def completed_runs(nodes):
+    return sum(metrics_of(node)['bv_sagas_total{outcome="completed"}'] for node in nodes)
+
+
+def grind(node):
+    """Sends a slow command, and returns its status and duration."""
+    began = time.monotonic()
+    return node.request("POST", "/api/actors/grinder/g/grind", {}, "ann").status, time.monotonic() - began
+
+
 def wait_for_preferred_leaders(cluster):
     preferred = [shard["voters"][0] for shard in shards_of(cluster)]
     eventually("the preferred voters lead", lambda: all(cluster.leaders(name) == preferred for name in cluster.nodes), 60, 0.2)
@@ -74,15 +84,10 @@ class pauses_test(unittest.TestCase):
     def test_a_burst_of_slow_commands_causes_no_election(self):
         cluster = self.start_cluster(1, BV_LUA_FILES=Path(__file__).with_name("slow.lua"), BV_CLUSTER_ELECTION_TIMEOUT_MS=1000)
         nodes = list(cluster.nodes.values())
-
-        def grind(number):
-            began = time.monotonic()
-            return nodes[number % 3].request("POST", "/api/actors/grinder/g/grind", {}, "ann").status, time.monotonic() - began
-
-        count = min(200, int(3 / min(grind(number)[1] for number in range(3))))  # about three seconds of work
+        count = min(200, int(3 / min(grind(node)[1] for node in nodes)))  # about three seconds of work
         term = shards_of(cluster)[0]["term"]
         with ThreadPoolExecutor(count) as clients:
-            statuses = [status for status, _ in clients.map(grind, range(count))]
+            statuses = [status for status, _ in clients.map(grind, (nodes[number % 3] for number in range(count)))]
         self.assertEqual(statuses, [200] * count)
         self.assertEqual(shards_of(cluster)[0]["term"], term)
 
@@ -102,12 +107,13 @@ class pauses_test(unittest.TestCase):
 
     def test_a_burst_of_slow_saga_functions_causes_no_election(self):
         cluster = self.start_cluster(1, BV_LUA_FILES=Path(__file__).with_name("slow.lua"), BV_CLUSTER_ELECTION_TIMEOUT_MS=1000)
-        node, count = cluster.nodes["a"], 200
-        term = shards_of(cluster)[0]["term"]
+        node, term = cluster.nodes["a"], shards_of(cluster)[0]["term"]
+        # A leader that ran all these functions in one turn would be replaced after ten seconds.
+        count = min(1000, int(15 / min(grind(node)[1] for _ in range(20))))
         self.assertEqual(node.request("POST", "/api/actors/mill/m/start", {"count": count}, "ann").status, 200)
-        eventually("all runs have completed", lambda: count == sum(
-            metrics_of(member).get('bv_sagas_total{outcome="completed"}', 0) for member in cluster.nodes.values()), 120)
+        eventually("all runs have completed", lambda: completed_runs(cluster.nodes.values()) >= count, 120, 0.5)
         self.assertEqual(shards_of(cluster)[0]["term"], term)
+        self.assertEqual(completed_runs(cluster.nodes.values()), count)
 
     @long_only
     def test_a_pause_beyond_the_default_timeout_is_counted(self):

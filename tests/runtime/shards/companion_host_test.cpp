@@ -16,6 +16,8 @@ struct diary {
   int answers = 0;
   int ticks = 0;
   bool keep_busy = false;
+  bool is_saga = false;
+  runtime::counter counted_states;
 };
 
 /// A counter that brings itself to an even number: its companion adds 1 to an odd sum, under an id made of it.
@@ -37,6 +39,7 @@ class even_counter final : public runtime::aggregate_type {
   timestamp wake_at(const runtime::entity_state& state) const override { return plain_->wake_at(state); }
   bytes wake_command(const runtime::entity_state& state) const override { return plain_->wake_command(state); }
   bool active(const runtime::entity_state& state) const override { return notes_.keep_busy || sum_of(state) % 2 != 0; }
+  bool continues_at_append() const override { return notes_.is_saga; }
 
   std::unique_ptr<runtime::companion> make_companion(const entity_key& self,
                                                      runtime::companion_services& services) const override {
@@ -53,6 +56,7 @@ class even_counter final : public runtime::aggregate_type {
     void committed(const runtime::entity_state& state, std::uint64_t version) override {
       const auto sum = type_.sum_of(state);
       type_.notes_.sums.push_back(sum);
+      services_.count_at_commit(type_.notes_.counted_states);
       if (sum % 2 == 0) return;
       services_.ask({.entity = self_,
                      .command = counter::contract::encode(counter::command(counter::add{1})),
@@ -88,6 +92,22 @@ TEST_CASE("companion: it sees what is committed, and only that") {
   CHECK(notes.sums.empty());
   world.settle();
   CHECK(notes.sums == std::vector<std::int64_t>{2});
+}
+
+TEST_CASE("companion: a saga's state is counted at its commit, and not if its batch is lost") {
+  diary notes{.is_saga = true};
+  shard_world world({}, std::make_shared<even_counter>(notes));
+  world.use_own_gateway();
+  world.send("a", counter::add{2});
+  world.settle();
+  CHECK(notes.counted_states.value() == 1);
+
+  world.send("a", counter::add{2});
+  CHECK(notes.sums == std::vector<std::int64_t>{2, 4});
+  CHECK(notes.counted_states.value() == 1);
+  world.crash_and_restart();
+  CHECK(notes.counted_states.value() == 1);
+  CHECK(world.sum_of("a") == 2);
 }
 
 TEST_CASE("companion: what it asks for happens, and the answer comes back to it") {

@@ -20,6 +20,7 @@ struct slow_shard {
        .handle =
            [this](char request) {
              handled += request;
+             if (request == '+') add("xy");
              now += 10ms;
            },
        .post = [this](std::function<void()> action) { mailbox.push_back(std::move(action)); }}};
@@ -55,6 +56,16 @@ TEST_CASE("request slices: the time between requests does not count") {
   shard.now += 1h;
   shard.add("c");
   CHECK(shard.mailbox.empty());
+}
+
+TEST_CASE("request slices: requests that a handler adds end the slice only once") {
+  slow_shard shard;
+  shard.add("a+b");
+  CHECK(shard.handled == "a+x");
+  CHECK(shard.requests.is_used_up());
+  CHECK(shard.mailbox.size() == 1);
+  shard.read_mailbox();
+  CHECK(shard.handled == "a+xyb");
 }
 
 TEST_CASE("request slices: a flush handles each waiting request once") {

@@ -164,6 +164,10 @@ class sim_test(unittest.TestCase):
                 seeds = ["--seeds", "1"] if IS_SAMPLE and scenario.stem in SLOW_REGRESSIONS else []
                 sim("run", str(scenario), "--no-shrink", *seeds, *(["--lua", str(lua)] if lua.exists() else []))
 
+    def test_workflows_end_although_their_functions_wait_for_later_time_slices(self):
+        scenario = KNOWN.with_name("postponed_workflow_functions.toml")
+        sim("run", str(scenario), "--no-shrink", "--lua", str(scenario.with_suffix(".lua")))
+
     def run_dock(self, rules):
         with tempfile.TemporaryDirectory(prefix="bv-sim-") as folder:
             lua, scenario = Path(folder, "dock.lua"), REGRESSIONS / "same_instant_timer.toml"

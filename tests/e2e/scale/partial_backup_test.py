@@ -10,6 +10,7 @@ import unittest
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing, contextmanager
 from datetime import datetime, timedelta, timezone
+from functools import partial
 from pathlib import Path
 from unittest import mock
 
@@ -21,7 +22,7 @@ from cluster import Cluster
 from metrics_test import metrics_of
 from mock_s3 import ACCESS_KEY_ID, BUCKET, SECRET_ACCESS_KEY, MockS3
 from s3_cases import lamp
-from shop import Client
+from shop import UNDECIDED, Client
 
 TIMEOUT_S = 120
 
@@ -79,10 +80,14 @@ class partial_backup_test(unittest.TestCase):
 
     def add_lamps(self, node):
         """About 16 MB of batches, which compress to half of that."""
+        def create(body):
+            response = connection.request("POST", f"/api/actors/product/{body['sku']}/create", body, "admin", key=body["sku"])
+            self.assertTrue(response.ok or response.status in UNDECIDED, response.body)  # a leader can change
+            return response.ok
+
         with node.connect() as connection:
             for number in range(4000):
-                created = connection.request("POST", f"/api/actors/product/LAMP-{number}/create", lamp(f"LAMP-{number}"), "admin")
-                self.assertTrue(created.ok, created.body)
+                eventually("a product is created", partial(create, lamp(f"LAMP-{number}")))
 
     def check_cut(self, backup):
         """No shard has a batch that is stamped after the cut."""

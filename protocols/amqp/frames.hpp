@@ -4,8 +4,13 @@
 // broker's notification, each message takes three system calls, and TLS ignores the IP addresses in a certificate.
 #pragma once
 
+#if __has_include(<rabbitmq-c/amqp.h>)
+#include <rabbitmq-c/amqp.h>
+#include <rabbitmq-c/framing.h>
+#else
 #include <amqp.h>
 #include <amqp_framing.h>
+#endif
 
 #include <cstddef>
 #include <cstdint>

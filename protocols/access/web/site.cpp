@@ -59,17 +59,17 @@ class site::endpoint final : public http::endpoint {
 
   void serve(const http::call& call) const override {
     auto fields = admit(call.asked, call.answer.address());
-    if (!fields) return call.answer.send(refusal(fields.error()));
+    if (!fields) return call.answer.send(error_response(fields.error()));
     http::answer_from_worker(workers_, call.answer,
                              [this, kept = std::make_shared<const http::kept_request>(call.asked),
                               address = call.answer.address(), fields = *std::move(fields)] {
                                auto made = serve_({around_, kept->get(), address, fields});
-                               return made ? *std::move(made) : refusal(made.error());
+                               return made ? *std::move(made) : error_response(made.error());
                              });
   }
 
  private:
-  [[nodiscard]] response refusal(const error& why) const {
+  [[nodiscard]] response error_response(const error& why) const {
     return is_ == purpose::api ? as_oauth_error(why) : as_error_page(why);
   }
 

@@ -1,7 +1,11 @@
 // The baseline is librabbitmq's own connection, which publishes the connector's messages to the same quorum queue.
 #include "tools/bench/brokers/amqp_bench.hpp"
 
+#if __has_include(<rabbitmq-c/tcp_socket.h>)
+#include <rabbitmq-c/tcp_socket.h>
+#else
 #include <amqp_tcp_socket.h>
+#endif
 
 #include <algorithm>
 #include <charconv>

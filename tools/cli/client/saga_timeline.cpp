@@ -153,7 +153,8 @@ result<void> run_saga_show(rpc::node_client& node, const saga_show_options& what
     timeline_printer(how).print(what.id, saga);
     return {};
   }
-  const auto& contract = contract_of(saga_timeline::get_bv_saga_timeline{});
+  const saga_timeline::get_bv_saga_timeline query{};
+  const auto& contract = contract_of(query);
   BV_ASSIGN(const auto text, schema::to_json(contract.answer(), encode(saga), schema::instants::milliseconds));
   auto value = boost::json::parse(text);
   embed_payloads(value);

@@ -5,7 +5,7 @@ import { execFileSync } from "node:child_process";
 import { on, once } from "node:events";
 import { setTimeout as pause } from "node:timers/promises";
 import { test } from "node:test";
-import { eventually, makeBulkyEvents, metric, program, require, rest, startShop } from "../http/typed/servers.mjs";
+import { eventually, makeBulkyEvents, measuresMemory, metric, program, require, rest, startShop } from "../http/typed/servers.mjs";
 import { data, introspection, post } from "./client.mjs";
 
 const { WebSocket } = require("ws");
@@ -100,7 +100,7 @@ test("what is complete is silent, and its id is free", async () => {
   line.close();
 });
 
-test("a socket that nobody reads holds little, and misses nothing once it is read", { skip: !!(process.env.ASAN_OPTIONS ?? process.env.TSAN_OPTIONS) && "sanitizers keep what is freed" }, async () => {
+test("a socket that nobody reads holds little, and misses nothing once it is read", measuresMemory, async () => {
   const count = 1000, listeners = 100, { line, send, next } = await socket(init);
   await next();
   line.pause();

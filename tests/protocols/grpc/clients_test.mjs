@@ -2,7 +2,7 @@
 // covers: protocols/grpc/contract_methods.cpp, protocols/grpc/events.cpp, protocols/grpc/health.cpp, protocols/grpc/reflection.cpp, protocols/grpc/service.cpp, protocols/grpc/protocol.cpp
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { eventually, isBare, makeBulkyEvents, metric, put, rest, startFixture, startShop, testWithApps } from "../http/typed/servers.mjs";
+import { eventually, isBare, makeBulkyEvents, measuresMemory, metric, put, rest, startFixture, startShop, testWithApps } from "../http/typed/servers.mjs";
 import { bareLine, buf, call, clientOf, frame, grpc, heard, metadata, packagesOf, protos } from "./client.mjs";
 
 const page = "https://shop.example", node = await (isBare ? startFixture : startShop)({ BV_HTTP_CORS_ORIGINS: page });
@@ -110,7 +110,7 @@ test("typed and general streams go on after a stop and a kill; health tells of t
   assert.equal((await watched[0].ended).metadata.get("bv-code")[0], "stream_ended");
 });
 
-testWithApps("streams that nobody reads hold little, and miss nothing once they are read", { skip: !!(process.env.ASAN_OPTIONS ?? process.env.TSAN_OPTIONS) && "sanitizers keep what is freed" }, async () => {
+testWithApps("streams that nobody reads hold little, and miss nothing once they are read", measuresMemory, async () => {
   const count = 1000, { StreamEvents } = ecommerce.product.v1.ProductService.service, line = bareLine(node), before = node.residentBytes();
   let deaf, slow;
   await makeBulkyEvents(node, count, (id) => {

@@ -1,6 +1,6 @@
 // A shop in auth mode dev, and the mirror server. Arguments of each test: the program, node_modules, mirror_server.
 import assert from "node:assert/strict";
-import { spawn } from "node:child_process";
+import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
@@ -9,12 +9,17 @@ import { basename, dirname, join, resolve } from "node:path";
 import { createInterface } from "node:readline";
 import { after, test } from "node:test";
 import { fileURLToPath } from "node:url";
-import { devMode, eventually, modules, startNode } from "../../access/clients/node.mjs";
+import { devMode, eventually, modules, program, startNode } from "../../access/clients/node.mjs";
 
 export { eventually, modules, program, serve, startBrowser, startNode } from "../../access/clients/node.mjs";
 export const require = createRequire(join(modules, "any.js"));
 export const root = fileURLToPath(new URL("../../../..", import.meta.url));
 export const mirrorProgram = resolve(process.argv[4]);
+
+/** Options of a test that measures memory. The environment cannot tell: Meson 1.7 sets ASAN_OPTIONS for every build. */
+export const measuresMemory = {
+  skip: /^build: instrumented$/m.test(execFileSync(program, ["--version"], { encoding: "utf8" })) && "sanitizers keep freed memory",
+};
 
 export const folder = mkdtempSync(join(tmpdir(), "bv-typed-"));
 process.on("exit", () => rmSync(folder, { recursive: true, force: true }));

@@ -257,6 +257,13 @@ class node_test(unittest.TestCase):
         node.command = lambda: [*hidden, binary(), "node"]
         node.start().expect_logged("tzdata is not installed")
 
+    def test_a_tiny_limit_of_open_files_is_reported(self):
+        done = subprocess.run(["prlimit", "--nofile=32", binary(), "node"], capture_output=True, text=True, timeout=60,
+                              env=self.node().environment())
+        self.assertEqual(done.returncode, FAILURE, done.stderr)
+        self.assertIn("the limit of open files is 32", done.stderr)
+        self.assertFalse((self.folder / "data").exists())
+
     def test_clients_can_not_take_the_last_file_descriptors(self):
         node = self.node().start()
         resource.prlimit(node.process.pid, resource.RLIMIT_NOFILE, (256, 256))

@@ -275,6 +275,7 @@ int run_node_command(const node_command_options& options) {
   log.write(log_level::info, "node", "starting",
             {{"id", config->node.id}, {"version", BV_VERSION}, {"data_dir", config->node.data_dir}});
   if (!prepared) return fail(log, report, prepared.error());
+  if (const auto checked = check_limit_of_open_files(); !checked) return fail(log, report, checked.error());
   if (!has_log(*config)) log.write(log_level::info, "node", new_directory_text, {{"data_dir", config->node.data_dir}});
   if (options.is_drill)
     log.write(log_level::warning, "node",

@@ -4,6 +4,7 @@
 
 #include <string>
 
+#include "protocols/edge/descriptors.hpp"
 #include "tools/server/node/config/program.hpp"
 
 namespace bv::tools {
@@ -21,6 +22,14 @@ void raise_limit_of_open_files() {
   if (::getrlimit(RLIMIT_NOFILE, &allowed) != 0 || allowed.rlim_cur == allowed.rlim_max) return;
   allowed.rlim_cur = allowed.rlim_max;
   ::setrlimit(RLIMIT_NOFILE, &allowed);  // if it fails, the warning tells
+}
+
+result<void> check_limit_of_open_files() {
+  rlimit allowed{};
+  if (::getrlimit(RLIMIT_NOFILE, &allowed) != 0 || allowed.rlim_cur >= edge::descriptors_kept) return {};
+  return failure(error_kind::unavailable, "open_file_limit",
+                 "the limit of open files is " + std::to_string(allowed.rlim_cur) + ", but a node reserves " +
+                     std::to_string(edge::descriptors_kept) + " for itself: raise the limit (LimitNOFILE, ulimit -Hn)");
 }
 
 std::size_t open_files_wanted(const node_config& config, const program& of) {

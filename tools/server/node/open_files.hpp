@@ -11,6 +11,9 @@ namespace bv::tools {
 /// one may have as many as it is allowed.
 void raise_limit_of_open_files();
 
+/// Fails if the limit leaves no descriptor for a client. Asio and CAF would otherwise end the process as it starts.
+result<void> check_limit_of_open_files();
+
 /// How many files and sockets a node on this config may want at a time.
 std::size_t open_files_wanted(const node_config& config, const program& of);
 

@@ -28,11 +28,11 @@ parsers += files('telemetry_target.cpp')
 parsers += mqtt_packet_sources + files('mqtt_target.cpp')
 parsers += files('../../protocols/xml/encoding.cpp', '../../actors/shared/soap/envelope.cpp', '../../protocols/xml/xml.cpp')
 libfuzzer = cpp.find_library('clang_rt.fuzzer-' + host_machine.cpu_family(), static: true,
-  dirs: run_command('sh', '-c', 'ls -d /usr/lib/llvm-14/lib/clang/*/lib/linux', check: true).stdout().split())
+  dirs: run_command('sh', '-c', 'ls -d /usr/lib/llvm-*/lib/clang/*/lib/linux', check: true).stdout().split())
 fuzz = executable('fuzz', 'basp_target.cpp', 'coverage.cpp', 'targets.cpp', parsers, schema_fixtures,
   cpp_args: [http_args, app_flags, '-fsanitize-coverage=trace-pc,trace-cmp', '-fno-profile-arcs', '-fno-test-coverage'],
   link_args: ['-Wl,--wrap=__sanitizer_cov_trace_pc', '-Wl,--allow-multiple-definition'],
-  dependencies: [libfuzzer, access_dep, app_domains_dep, typed_dep, links_dep, openssl_dep])
+  dependencies: [libfuzzer, access_dep, app_domains_dep, typed_dep, links_dep, openssl_dep, dependency('libxml-2.0')])
 foreach target : fuzz_targets
   test('fuzz ' + target, python, args: [files('fuzz_test.py'), fuzz, meson.current_build_dir() / 'corpus', '10', target], suite: 'fuzz', timeout: 60)
 endforeach

@@ -6,9 +6,9 @@
 
 namespace bv::test {
 
-/// How many seeds a test tries. The sanitizer groups choose fewer with `BV_SEEDS`.
+/// How many seeds a test tries. The sanitizer groups choose fewer with `BV_SEED_COUNT`.
 inline std::uint64_t seed_count(std::uint64_t usual) {
-  const char* const chosen = std::getenv("BV_SEEDS");
+  const char* const chosen = std::getenv("BV_SEED_COUNT");
   return chosen ? std::stoull(chosen) : usual;
 }
 

@@ -125,7 +125,7 @@ class Node:
                     **self.settings}
         kept = {name: value for name, value in os.environ.items()
                 if not name.startswith(("BV_NODE_", "BV_HTTP_", "BV_LOG_", "BV_STORAGE_", "BV_RUNTIME_", "BV_RETENTION_", "BV_CLUSTER_", "BV_MQTT_",
-                                        "BV_TRACING_", "OTEL_", "BV_SEEDS"))}  # a node would take the last one for a misspelled setting
+                                        "BV_TRACING_", "OTEL_"))}
         return {**kept, **{name: str(value) for name, value in settings.items()}}
 
     def command(self):

@@ -164,10 +164,10 @@ std::uint64_t number_of(const char* name, std::uint64_t otherwise) {
   return text ? std::strtoull(text, nullptr, 10) : otherwise;
 }
 
-/// `BV_SEED=7` begins there and `BV_SEEDS=1` tries one: how a seed is replayed.
+/// `BV_SEED=7` begins there and `BV_SEED_COUNT=1` tries one: how a seed is replayed.
 void weather(std::size_t founders, std::size_t spare, std::uint64_t first) {
   std::uint64_t acknowledged = 0, reads = 0, leaders = 0, truncations = 0, changes = 0;
-  const auto begin = number_of("BV_SEED", first), count = number_of("BV_SEEDS", seeds_each);
+  const auto begin = number_of("BV_SEED", first), count = number_of("BV_SEED_COUNT", seeds_each);
   for (auto seed = begin; seed < begin + count; ++seed) {
     CAPTURE(seed);
     storm bad(seed, founders, spare);
@@ -208,7 +208,7 @@ TEST_CASE("faults: a seed is one run, however often it is run") {
 
 TEST_CASE("faults: servers that expire batches at different times agree on the log and its digest") {
   std::uint64_t ranges = 0;
-  const auto begin = number_of("BV_SEED", 30'001), count = number_of("BV_SEEDS", seeds_each / 2);
+  const auto begin = number_of("BV_SEED", 30'001), count = number_of("BV_SEED_COUNT", seeds_each / 2);
   for (auto seed = begin; seed < begin + count; ++seed) {
     CAPTURE(seed);
     storm bad(seed, 3, seed % 2 * 2);

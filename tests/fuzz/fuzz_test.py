@@ -28,7 +28,7 @@ def message(*words: int) -> bytes:
     return struct.pack(f"<II{len(words)}Q", 0, len(words), *words)
 
 
-SHEETS = Path(__file__).parents[1] / "trade/catalogue/sheets"
+SHEETS = Path(__file__).parents[2] / "actors/shop/tests/e2e/catalogue/sheets"
 EXAMPLES = json.loads((Path(__file__).parents[1] / "protocols/access/crypto/rfc_examples.json").read_text())
 BASP_NODES = basp.node_id(2) + basp.node_id(1)
 SEEDS: dict[str, list[bytes]] = {

@@ -20,8 +20,12 @@ constexpr int steps_between_looks = 1000;
 /// Copying so many bytes takes about as long as an instruction.
 constexpr std::size_t bytes_a_step = 16;
 constexpr std::size_t large_block_bytes = 1 << 16;
+#if defined(__SANITIZE_THREAD__)
+constexpr std::uint64_t steps_a_microsecond_min = 5;  // TSan makes allocations and row access about ten times slower
+#else
 /// A third of what a slow machine does; between two looks it takes some microseconds.
 constexpr std::uint64_t steps_a_microsecond_min = 50;
+#endif
 constexpr std::chrono::microseconds slow_look{100};
 
 /// What Lua's text buffers raise when they don't get memory, which they ask for only once.

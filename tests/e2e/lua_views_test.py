@@ -6,8 +6,12 @@ from pathlib import Path
 from typing import Any
 from urllib.parse import urlencode
 
-from bv_node import Node, binary, hosting, temporary_folder
+from bv_node import REQUEST_TIMEOUT_S, Node, binary, build_kind, hosting, temporary_folder
 
+# With TSan, an endless query needs about 20 s of CPU time to reach its limit.
+IS_SLOW = build_kind() == "instrumented"
+TIMEOUT_S = 120 if IS_SLOW else REQUEST_TIMEOUT_S
+DEADLINES = dict.fromkeys(("BV_RUNTIME_DEFAULT_DEADLINE_MS", "BV_HTTP_ANSWER_TIMEOUT_MS"), TIMEOUT_S * 1000) if IS_SLOW else {}
 DOMAIN = """
 aggregate("shelf", {
   state = {},
@@ -70,7 +74,7 @@ class lua_views_test(unittest.TestCase):
         cls.folder = Path(cls.enterClassContext(temporary_folder()))
         (cls.folder / "shelf.lua").write_text(DOMAIN)
         (cls.folder / "node.toml").write_text('[lua]\nfiles = ["shelf.lua"]\n')
-        cls.node = Node(cls.folder, hosting(), config=cls.folder / "node.toml")
+        cls.node = Node(cls.folder, hosting() | DEADLINES, config=cls.folder / "node.toml")
         cls.addClassCleanup(cls.node.close)
         cls.node.start()
 
@@ -79,7 +83,7 @@ class lua_views_test(unittest.TestCase):
         self.assertTrue(response.ok, response.body)
 
     def query(self, name: str, shelf: str, parameters: dict[str, Any], status: int = 200) -> Any:
-        response = self.node.request("GET", f"/api/views/items/{name}?" + urlencode({"shelf": shelf, **parameters}))
+        response = self.node.request("GET", f"/api/views/items/{name}?" + urlencode({"shelf": shelf, **parameters}), timeout_s=TIMEOUT_S)
         self.assertEqual(response.status, status, response.body[:500])
         return response.json
 

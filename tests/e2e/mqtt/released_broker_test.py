@@ -18,7 +18,8 @@ class released_broker_test(BrokerCase):
             archive.extractall(node.folder)
         self.addCleanup(node.close)
         node.start()
-        eventually("only the member of the group is in memory", lambda: 0 < metric(node, "state_bytes") < 500)
+        # A session of another lease stays in memory for 30 s (park_delay and other_nodes_delay).
+        eventually("only the member of the group is in memory", lambda: 0 < metric(node, "state_bytes") < 500, timeout_s=60)
         node.expect_logged("partitions has no effect")
         self.assertTrue(node.request("POST", "/api/actors/bv_broker/main/setPartitions", {"count": 8}, "ann").ok)
         for number in range(4):

@@ -57,9 +57,15 @@ class Component:
     licence: str = ""
     properties: list[tuple[str, str]] = field(default_factory=list)
 
+    @property
+    def notice_name(self) -> str:
+        return f"{self.name.lstrip('@').replace('/', '-')}.txt"
+
     def as_cyclonedx(self) -> dict[str, Any]:
+        """A Debian package gets no licence expression: its notice covers the whole source package, whose licence can differ."""
         return {"type": "library", "bom-ref": self.purl, "name": self.name, "version": self.version, "purl": self.purl,
                 **({"licenses": [{"expression": self.licence}]} if self.licence else {}),
+                "externalReferences": [{"type": "license", "url": f"licences/{self.notice_name}"}],
                 "properties": [{"name": f"bitvelocity:{name}", "value": value} for name, value in self.properties]}
 
 
@@ -133,7 +139,7 @@ def add_notices(folder: Path, components: list[Component]) -> None:
         heading = f"{component.name} {component.version} {component.licence}".strip()
         if not component.notices:
             heading += f"\n\nThis package declares its licence but has no licence file. See https://www.npmjs.com/package/{component.name}"
-        with (folder / f"{component.name.lstrip('@').replace('/', '-')}.txt").open("ab") as file:
+        with (folder / component.notice_name).open("ab") as file:
             file.write(b"\n\n".join([heading.encode(), *(notice.read_bytes() for notice in component.notices), b""]))
 
 

@@ -102,8 +102,11 @@ class package_test(unittest.TestCase):
         self.assertCountEqual(listed, [f"lib/{file.name}" for file in (self.unpacked / "lib").iterdir()])
         self.assertLessEqual({"preact", "graphiql", "libcli11-dev", "iso-codes"}, {component["name"] for component in components})
         for component in components:
+            [reference] = component["externalReferences"]
+            notice = (self.unpacked / reference["url"]).read_text(errors="replace")
+            self.assertIn(f"{component['name']} {component['version']}", notice)
             if component["purl"].startswith("pkg:deb/"):
-                self.assertRegex((self.unpacked / f"licences/{component['name']}.txt").read_text(errors="replace"), "(?i)copyright|licen[cs]e")
+                self.assertRegex(notice, "(?i)copyright|licen[cs]e")
         self.assertIn("Permission is hereby granted", (self.unpacked / "licences/preact.txt").read_text())
 
     def test_the_checksums_cover_the_downloads_and_the_files_of_the_archive(self) -> None:

@@ -4,6 +4,7 @@
 // A busy machine causes elections, so each request has an idempotency key and is retried.
 #include <filesystem>
 #include <future>
+#include <random>
 
 #include "tools/bench/benches.hpp"
 #include "tools/bench/harness/bench_nodes.hpp"
@@ -34,11 +35,20 @@ double bytes_of_log(const processes::node_process& node) {
   return sum;
 }
 
+/// The log compresses repeated text to almost nothing, so it would not grow.
+std::string random_description(std::uint64_t seed) {
+  std::mt19937_64 generator(seed);
+  std::uniform_int_distribution<int> letter('a', 'z');
+  std::string text(description_size, ' ');
+  for (auto& one : text) one = static_cast<char>(letter(generator));
+  return text;
+}
+
 /// Puts goods with long descriptions into the catalogue until the log of each node has that size.
 result<void> fill(bench_nodes& world, double bytes_wanted) {
-  const std::string description(description_size, 'd');
   const auto product = [&](std::uint32_t connection, std::uint64_t count) {
     const auto sku = "FILL-" + std::to_string(connection) + "-" + std::to_string(count);
+    const auto description = random_description(count * filling_connections + connection);
     auto request = http_request("POST /api/catalog/products", "keeper",
                                 R"({"sku":")" + sku + R"(","name":"Filling","category":"filling","description":")" +
                                     description + R"(","price":{"minor":1250,"currency":"USD"},"initialStock":1})");

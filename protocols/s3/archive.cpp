@@ -28,6 +28,7 @@ stored_backup complete_backup(const std::string& name, const storage::backup_man
   stored_backup backup{name, backup_state::complete, manifest.created_at, storage::size_of(manifest)};
   backup.epoch = manifest.epoch;
   backup.region = manifest.region;
+  backup.log_id = manifest.log_id();
   for (const auto& shard : manifest.shards) {
     backup.events += shard.last_offset.value;
     backup.epoch = std::max(backup.epoch, storage::epoch_of(shard.last_term));
@@ -196,12 +197,13 @@ result<std::vector<stored_backup>> archive::list() {
   return backups;
 }
 
-result<std::optional<stored_backup>> archive::newest(timestamp now, std::uint64_t epoch_min) {
+result<std::optional<stored_backup>> archive::newest(timestamp now, std::uint64_t epoch_min,
+                                                     const std::function<bool(const stored_backup&)>& is_ignored) {
   BV_ASSIGN(const auto all_names, names());
   bool is_before_epoch = false;  // the epoch of an unavailable backup is taken to be that of the next readable one
   for (auto name = all_names.rbegin(); name != all_names.rend(); ++name) {
     BV_ASSIGN(auto backup, read_summary(*name));
-    if (backup.state == backup_state::incomplete) continue;
+    if (backup.state == backup_state::incomplete || (is_ignored && is_ignored(backup))) continue;
     if (backup.state == backup_state::complete) is_before_epoch = backup.epoch < epoch_min;
     if (is_before_epoch && backup.state != backup_state::unreadable) continue;
     if (*name > backup_name(now + clock_skew_max, ""))
@@ -356,6 +358,9 @@ result<void> archive::prune(const retention_policy& policy, timestamp now, const
   BV_ASSIGN(const auto backups, list());
   for (const auto& backup : backups)
     if (backup.state == backup_state::unavailable && listener.on_unavailable) listener.on_unavailable(backup);
+  const auto foreign = std::find_if(backups.rbegin(), backups.rend(),
+                                    [&](const stored_backup& backup) { return is_of_another_log(backup, policy); });
+  if (foreign != backups.rend() && listener.on_another_log) listener.on_another_log(*foreign);
   result<void> outcome;
   for (const auto& name : expired_backups(backups, policy, now)) {
     auto removed = remove(name);

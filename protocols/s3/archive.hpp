@@ -34,6 +34,7 @@ bool is_backup_name(std::string_view name);
 struct prune_listener {
   std::function<void(const std::string& name)> on_deleted = {};
   std::function<void(const stored_backup&)> on_unavailable = {};
+  std::function<void(const stored_backup& newest)> on_another_log = {};
 };
 
 /// The backups under a prefix of a store. Each is the files of a backup directory under `PREFIX/NAME/`. Its manifest is
@@ -52,9 +53,10 @@ class archive {
   result<std::vector<std::string>> names();
   /// Oldest first. It reads two objects of each complete backup, however many segments that has.
   result<std::vector<stored_backup>> list();
-  /// The newest backup that is not incomplete, apart from those of epochs before `epoch_min`.
+  /// The newest backup that is not incomplete, apart from those of epochs before `epoch_min` and those that are ignored.
   /// More errors: `backup_in_future`, because such a backup would hide those that are made later.
-  result<std::optional<stored_backup>> newest(timestamp now, std::uint64_t epoch_min = 0);
+  result<std::optional<stored_backup>> newest(timestamp now, std::uint64_t epoch_min = 0,
+                                              const std::function<bool(const stored_backup&)>& is_ignored = {});
 
   /// Uploads one file of a backup that is still being made. Finish with upload(), or with remove() after a failure.
   result<void> upload_early(const std::string& folder, const std::string& name, const storage::backup_file& file,

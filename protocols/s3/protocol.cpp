@@ -18,6 +18,7 @@
 #include "protocols/edge/ids.hpp"
 #include "protocols/s3/continuous.hpp"
 #include "protocols/s3/lost_history.hpp"
+#include "protocols/s3/prune_log.hpp"
 #include "protocols/s3/schedule.hpp"
 #include "protocols/s3/settings.hpp"
 #include "protocols/s3/upload_request.hpp"
@@ -219,9 +220,17 @@ class backup_upload_service final : public edge::service {
     }
   }
 
-  /// A backup of an earlier epoch does not count: it can have events that a restore or a promotion has removed.
+  [[nodiscard]] retention_policy own_policy(const std::string& finished_chain = {}) const {
+    const auto source = environment_.log_source();
+    return {settings_.keep, settings_.keep_days, log_->epoch(), finished_chain, source.log_id, source.has_region};
+  }
+
+  /// A backup of an earlier epoch does not count: it can have events that a restore or a promotion has removed. One of
+  /// another log counts only if it precedes this process: after a disk loss, an empty log must not hide it at once.
   result<std::optional<stored_backup>> newest_since_restore(archive& backups) const {
-    return backups.newest(clock_.now(), log_->epoch());
+    return backups.newest(clock_.now(), log_->epoch(), [this, policy = own_policy()](const stored_backup& backup) {
+      return backup.time >= created_at_ && is_of_another_log(backup, policy);
+    });
   }
 
   void check_bucket(const std::stop_token& stop) {
@@ -334,17 +343,7 @@ class backup_upload_service final : public edge::service {
 
   result<void> apply_retention(archive& backups, const std::string& finished_chain) const {
     if (environment_.warnings && std::ranges::count(environment_.warnings(), "clock_skewed") > 0) return {};
-    const prune_listener listener{.on_deleted =
-                                      [this](const std::string& name) {
-                                        environment_.log("deleted an old backup", {{"name", name}});
-                                      },
-                                  .on_unavailable =
-                                      [this](const stored_backup& backup) {
-                                        environment_.log(
-                                            "retention keeps an unavailable backup",
-                                            {{"name", backup.name}, {"reason", describe(*backup.problem)}});
-                                      }};
-    return backups.prune({settings_.keep, settings_.keep_days, log_->epoch(), finished_chain}, clock_.now(), listener);
+    return backups.prune(own_policy(finished_chain), clock_.now(), logging_prune_listener(environment_));
   }
 
   void log_failure(std::string_view message, const error& reason) const {

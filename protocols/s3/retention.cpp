@@ -4,6 +4,14 @@
 
 namespace bv::s3 {
 
+bool is_of_another_log(const stored_backup& backup, const retention_policy& policy) {
+  if (backup.state != backup_state::complete || policy.log_id.empty()) return false;
+  if (policy.has_region && !backup.region.empty()) return false;
+  if (backup.epoch == policy.epoch) return !backup.log_id.empty() && backup.log_id != policy.log_id;
+  const auto restored_at = timestamp{} + std::chrono::milliseconds{static_cast<std::int64_t>(policy.epoch)};
+  return backup.epoch > policy.epoch || backup.time > restored_at;
+}
+
 std::vector<std::string> expired_backups(const std::vector<stored_backup>& backups, const retention_policy& policy,
                                          timestamp now) {
   std::vector<std::string> names;
@@ -16,6 +24,7 @@ std::vector<std::string> expired_backups(const std::vector<stored_backup>& backu
     const auto age = now - backup->until();
     if (backup->state == backup_state::incomplete && age > upload_abandoned_after) names.push_back(backup->name);
     if (backup->state != backup_state::complete || backup->time > now || backup->epoch > policy.epoch) continue;
+    if (is_of_another_log(*backup, policy)) continue;
     if (++complete_count == 1) newest_events = backup->events;
     if (backup->extended_until && age < chain_abandoned_after && backup->name != policy.finished_chain) continue;
     if (complete_count > policy.keep && age >= policy.keep_days && backup->events <= newest_events)

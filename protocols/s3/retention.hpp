@@ -32,6 +32,7 @@ struct stored_backup {
   /// Only in a list: how far segments continue it. Its size and events then include theirs.
   std::optional<timestamp> extended_until = {};
   std::uint64_t segments = 0;
+  std::string log_id = {};  ///< storage::backup_manifest::log_id()
 
   /// The latest time to which it can be restored.
   [[nodiscard]] timestamp until() const { return extended_until.value_or(time); }
@@ -42,9 +43,16 @@ struct retention_policy {
   std::chrono::days keep_days{0};
   std::uint64_t epoch = 0;          ///< of the node that deletes
   std::string finished_chain = {};  ///< the backup that this node has continued until now
+  std::string log_id = {};          ///< of the node that deletes; empty: no backup counts as another log's
+  bool has_region = false;          ///< whether that node is in a region
 };
 
-/// A backup that was continued more recently may be the only one of another cluster.
+/// Whether a complete backup belongs to another node or cluster than the policy's. A restore changes the log's ID, so a
+/// backup of an earlier epoch belongs to another log only if it was made after the restore. The regions of a deployment
+/// share their backups.
+bool is_of_another_log(const stored_backup& backup, const retention_policy& policy);
+
+/// A backup that was continued more recently may be the only one of another cluster, even if it has no log ID.
 inline constexpr duration chain_abandoned_after = std::chrono::hours{1};
 
 /// An upload that has written nothing for this long is not running on any node.
@@ -56,8 +64,8 @@ inline constexpr duration upload_abandoned_after = std::chrono::hours{24};
 /// after a disk failure would replace the backups that are needed to restore it. A backup that is dated after
 /// `now` is kept but not counted, so it cannot displace one that was just made.
 /// So is one of a later epoch than the policy's. Those of earlier epochs count as older, whenever they were made.
-/// An unreadable or unavailable backup is kept and not counted. A backup and its segments are deleted together, and its
-/// age is that of their end.
+/// A backup that is unreadable, unavailable or of another log is kept and not counted. A backup and its segments are
+/// deleted together, and its age is that of their end.
 std::vector<std::string> expired_backups(const std::vector<stored_backup>& backups, const retention_policy& policy,
                                          timestamp now);
 

@@ -121,6 +121,11 @@ result<std::vector<stored_cursor>> portable_cursors(const store& running) {
   return journal->database().cursors(is_portable_cursor, "history/");
 }
 
+std::string store_identity(const store& running) {
+  auto* const journal = dynamic_cast<rocks_journal*>(running.log.get());
+  return journal ? journal->database().identity().value_or("") : "";
+}
+
 result<chain_end> end_of_base(const backup_manifest& base) {
   if (!base.chain) return chain_ended("an earlier version made the newest backup");
   chain_end end{.head = {}, .id = base_id(base), .header = {}};

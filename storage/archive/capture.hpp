@@ -28,7 +28,12 @@ struct log_source {
   std::function<result<archive_cut>(const std::stop_token&)> take_cut;
   /// Records that a backup outside `[backup] url` reaches this time.
   std::function<void(timestamp)> record_backup = [](timestamp) {};
+  std::string log_id = {};  ///< backup_manifest::log_id() of its backups
+  bool has_region = false;
 };
+
+/// What backup_manifest::store says in a backup of this store. Empty if the store has no files.
+std::string store_identity(const store& running);
 
 /// The durable cursors that mean the same on every node. The others describe one node's files, so a restore keeps those
 /// of the base. Error `backup_unsupported` if the store has no files.

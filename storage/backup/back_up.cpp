@@ -186,6 +186,7 @@ result<backup_manifest> publish_backup(const std::string& folder, backup_manifes
   made.cut = options.cut;
   made.region = options.region;
   made.epoch = options.epoch;
+  made.cluster = options.cluster;
   made.beside = summaries_of(options.beside);
   for (const auto& file : options.beside) BV_TRY(write_file(folder + "/" + file.name, file.content, options.task.seam));
   BV_TRY(sync_folder(folder + "/log"));

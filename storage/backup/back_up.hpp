@@ -28,8 +28,9 @@ struct backup_options {
   std::optional<backup_cut> cut;   ///< within `through`, and durable on this node
   std::vector<small_file> beside;  ///< is kept too, and restored
   backup_task task;
-  std::string region = {};  ///< noted in the manifest
-  std::uint64_t epoch = 0;  ///< likewise
+  std::string region = {};   ///< noted in the manifest
+  std::uint64_t epoch = 0;   ///< likewise
+  std::string cluster = {};  ///< likewise
 };
 
 /// Backs up the log of an open store, which goes on serving, into a folder that is empty or new. What is derived

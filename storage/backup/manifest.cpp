@@ -181,6 +181,7 @@ std::string to_json(const backup_manifest& of) {
   if (of.cut) put_cut(out += ",\n \"cut\":", *of.cut);
   if (!of.region.empty()) put(out += ",\n ", "region", of.region);
   if (of.epoch != 0) put(out += ",\n ", "epoch", of.epoch);
+  if (!of.cluster.empty()) put(out += ",\n ", "cluster", of.cluster);
   if (of.chain) put_anchor(out += ",\n \"chain\":", *of.chain);
   out += end_of(out);
   return out;
@@ -223,6 +224,7 @@ result<backup_manifest> parse_manifest(std::string_view text) {
   if (const auto* cut = root.look("cut")) read.cut = read_cut({*cut, ok}, read.shards);
   if (root.look("region")) read.region = root.text("region");
   if (root.look("epoch")) read.epoch = root.number("epoch");
+  if (root.look("cluster")) read.cluster = root.text("cluster");
   if (const auto* anchor = root.look("chain")) read.chain = read_anchor({*anchor, ok}, read.shards.size());
   if (!ok || !created || read.shards.empty() || read.shards.size() > 0xffff)
     return damaged("the manifest lacks a required field");

@@ -62,6 +62,9 @@ struct backup_manifest {
   std::string region = {};  ///< of the node; empty without regions
   std::uint64_t epoch = 0;  ///< of the node, which may not have written a batch in it yet; 0 from older versions
   std::optional<chain_anchor> chain = {};  ///< nothing from older versions
+  std::string cluster = {};                ///< the cluster's ID; empty from a single node and from older versions
+  /// Equal for the backups that one node or cluster makes within an epoch. Empty if it is unknown.
+  [[nodiscard]] const std::string& log_id() const { return replicated ? cluster : store; }
   /// Whether the way it was made rules out effects without causes.
   [[nodiscard]] bool is_consistent_cut() const;
   friend bool operator==(const backup_manifest&, const backup_manifest&) = default;

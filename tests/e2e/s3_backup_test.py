@@ -1,5 +1,5 @@
 """Backups of real nodes to a mock S3 server, with rejected credentials, interrupted uploads and damaged objects."""
-# covers: protocols/s3/protocol.cpp
+# covers: protocols/s3/protocol.cpp protocols/s3/prune_log.cpp
 import os
 import shutil
 import signal
@@ -243,6 +243,30 @@ class s3_backup_test(S3Cases, unittest.TestCase):
         self.assertEqual(self.listed(), [needed, empty])
         self.admin("verify", "--from", f"{self.url}/latest")
         self.assertIn(f"warning: {needed} has more events", self.notes)
+
+    def test_a_node_and_a_cluster_with_one_prefix_delete_only_their_own_backups(self):
+        single, members = self.node(BV_BACKUP_KEEP=1).start(), self.cluster(BV_BACKUP_KEEP=1).nodes
+        of_single = self.upload(single)["folder"]
+        self.upload(members["a"])
+        of_cluster = self.upload(members["b"])["folder"]
+        self.assertEqual(self.listed(), [of_single, of_cluster])
+        warning = eventually("a warning", lambda: members["b"].log_line("retention keeps the backups of another log"))
+        self.assertEqual(warning["code"], "backup_target_shared")
+        for number in range(20):
+            self.add_mug(single, f"mug-{number}")
+        newest = self.upload(single)
+        self.assertGreater(newest["events"], self.admin("verify", "--from", of_cluster)["events"])
+        self.assertEqual(self.listed(), [of_cluster, newest["folder"]])
+
+    def test_the_backup_of_another_node_does_not_replace_a_scheduled_one(self):
+        other = self.node("other").start()
+        reached, released = self.hang_at("/log/CURRENT")
+        node = self.node(BV_BACKUP_SCHEDULE=YEARLY).start()
+        self.assertTrue(reached.wait(TIMEOUT_S))
+        self.upload(other)
+        released.set()
+        eventually("the upload ends", lambda: not metrics_of(node)["bv_backup_running"], TIMEOUT_S)
+        self.assertEqual((metrics_of(node)[COMPLETED], len(self.listed())), (1, 2))
 
     @long_only
     def test_a_node_that_lost_the_leadership_discards_its_upload_if_the_new_leader_was_faster(self):

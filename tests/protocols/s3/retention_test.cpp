@@ -67,6 +67,34 @@ TEST_CASE("s3 retention: an old primary's backups neither delete nor displace th
   CHECK_FALSE(is_superseded(backups.front(), backups));
 }
 
+stored_backup backup_of_log(int day, const char* log_id, std::uint64_t epoch = 0) {
+  auto backup = backup_of_day(day, 10);
+  backup.log_id = log_id;
+  backup.epoch = epoch;
+  return backup;
+}
+
+TEST_CASE("s3 retention: the backups of another log are neither deleted nor counted") {
+  const std::vector backups{backup_of_log(1, ""), backup_of_log(2, "b"), backup_of_log(3, "a"), backup_of_log(4, "b"),
+                            backup_of_log(5, "a")};
+  CHECK(expired_backups(backups, {.keep = 2, .log_id = "a"}, on_day(5)) == backup_names{"1"});
+  CHECK(expired_backups(backups, {.keep = 1, .log_id = "b"}, on_day(5)) == backup_names{"2", "1"});
+}
+
+TEST_CASE("s3 retention: a restored copy keeps what the original has backed up since the restore") {
+  constexpr std::uint64_t day_2_ms = std::uint64_t{2} * 24 * 3'600'000;
+  const std::vector backups{backup_of_log(1, "a"), backup_of_log(3, "a"), backup_of_log(4, "copy", day_2_ms)};
+  CHECK(expired_backups(backups, {.keep = 1, .epoch = day_2_ms, .log_id = "copy"}, on_day(4)) == backup_names{"1"});
+  CHECK(is_of_another_log(backups.back(), {.log_id = "a"}));
+}
+
+TEST_CASE("s3 retention: the regions of a deployment share their backups") {
+  auto backup = backup_of_log(1, "a");
+  backup.region = "east";
+  CHECK_FALSE(is_of_another_log(backup, {.log_id = "b", .has_region = true}));
+  CHECK(is_of_another_log(backup, {.log_id = "b"}));
+}
+
 TEST_CASE("s3 retention: a backup that is dated in the future displaces no other") {
   const std::vector backups{backup_of_day(1, 10), backup_of_day(2, 10), backup_of_day(9, 10)};
   CHECK(expired_backups(backups, {.keep = 1}, on_day(2)) == backup_names{"1"});

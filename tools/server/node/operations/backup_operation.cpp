@@ -9,6 +9,7 @@
 #include <thread>
 
 #include "base/version.hpp"
+#include "runtime/cluster/membership.hpp"
 #include "runtime/integrity/log_integrity.hpp"
 #include "runtime/log/deployments.hpp"
 #include "runtime/log/event_log.hpp"
@@ -229,6 +230,7 @@ class backup_operation final : public admin::operation {
     how.beside = files_beside_log(data_dir_, region_);
     how.region = region_.name;
     how.epoch = epoch_of_log(*store_.log, replicated);
+    if (replicated) how.cluster = replicated->cluster_id;
     how.task.bytes_per_s_max = read.bytes_per_s_max;
     how.task.stop = now.stop;
     how.task.on_progress = [&](const storage::backup_progress& seen) {
@@ -317,7 +319,8 @@ replicated_log replicated_log_of(runtime::node& node) {
               },
           .source = &node.source(),
           .calls = node.calls(),
-          .epoch = [&node] { return node.events().epoch(); }};
+          .epoch = [&node] { return node.events().epoch(); },
+          .cluster_id = node.members() ? std::to_string(node.members()->founded().cluster) : ""};
 }
 
 std::unique_ptr<admin::operation> make_backup_operation(const storage::store& store, std::string data_dir,
@@ -332,14 +335,20 @@ storage::log_source log_source_of(const storage::store& store, std::shared_ptr<c
                                   const std::string& data_dir, replicated_log replicated, const runtime::clock& time,
                                   std::function<backup_region()> region) {
   auto reader = reader_of(store, replicated);
+  auto log_id = replicated.cluster_id.empty() ? storage::store_identity(store) : replicated.cluster_id;
+  const bool has_region = !region().name.empty();
   auto take_cut = [&store, &time, data_dir, replicated = std::move(replicated),
                    region = std::move(region)](const std::stop_token& stop) {
     auto cut = take_archive_cut(store, replicated, time.now(), stop);
     if (cut) cut->beside = files_beside_log(data_dir, region());
     return cut;
   };
-  return {std::move(reader), std::move(cipher), std::move(take_cut),
-          [data_dir](timestamp until) { doctor::record_backup(data_dir, until); }};
+  return {.log = std::move(reader),
+          .cipher = std::move(cipher),
+          .take_cut = std::move(take_cut),
+          .record_backup = [data_dir](timestamp until) { doctor::record_backup(data_dir, until); },
+          .log_id = std::move(log_id),
+          .has_region = has_region};
 }
 
 json::object summary_of(const storage::backup_manifest& backup) {

@@ -45,6 +45,7 @@ struct replicated_log {
   runtime::shard_calls* calls = nullptr;
   std::function<std::uint64_t()> epoch = [] { return std::uint64_t{0}; };  ///< of the event log
   storage::gather_options gather = {};                                     ///< for a backup that needs other nodes
+  std::string cluster_id = {};                                             ///< empty if the node is no cluster's member
 };
 
 /// The node must outlive the result.

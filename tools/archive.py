@@ -25,6 +25,10 @@ COMPILED_IN = ("/usr/include/boost/version.hpp", "/usr/include/CLI/CLI.hpp", "/u
                "/usr/share/iso-codes/json/iso_3166-2.json")
 NODE_MODULES = "protocols/http/embed/node_modules"  # in the build folder
 BUILD_ONLY_MODULES = {"vite"}
+# These packages have no licence file. Each gets that of another package from the same project or author.
+NOTICE_FROM = {"@graphiql/plugin-doc-explorer": "graphiql", "@graphiql/plugin-history": "graphiql", "react-compiler-runtime": "react",
+               "toggle-selection": "copy-to-clipboard"}
+LICENCES_WITHOUT_NOTICE = {"Unlicense", "CC0-1.0"}  # dedications to the public domain
 README = """BitVelocity {version} for Linux on {machine}, with glibc {glibc} or later
 
 This directory can be anywhere, and needs no installation. Add bin/ to PATH, or link to bin/bv.
@@ -34,7 +38,7 @@ A node stores its data in its working directory. Run these commands in another d
   bv node --config THIS_DIRECTORY/examples/single.toml    a node with a sample shop, on http://127.0.0.1:8080/shop
   bv new tables --lua                                     your own service: doc/docs/start/first-service.md
 
-doc/README.md        the manual. Where it says build/bv, use bv; deploy/ is doc/deploy/. Links to source files need a checkout
+doc/README.md        the manual. Where it says build/bv, use bv; deploy/ is doc/deploy/
 share/               man pages, and completion for bash and zsh
 licences/            the notices of BitVelocity and of everything that it includes
 sbom.cdx.json        the bill of materials. The source of each Debian package is at https://snapshot.debian.org
@@ -101,6 +105,10 @@ def debian_component(package: str, files: Iterable[str]) -> Component:
                      properties=[("source", f"{source} {source_version}"), *(("file", file) for file in files)])
 
 
+def npm_notices(folder: Path) -> list[Path]:
+    return [file for file in sorted(folder.iterdir()) if re.match(r"(un)?licen[cs]e|notice", file.name, re.I)]
+
+
 def npm_components(modules: Path) -> list[Component]:
     """The packages of the pages, with everything they depend on. The pages use only a part of these."""
     locked = json.loads((ROOT / "protocols/web/package-lock.json").read_text())["packages"]
@@ -111,7 +119,7 @@ def npm_components(modules: Path) -> list[Component]:
             user = user.rpartition("node_modules/")[0].rstrip("/")
         entry = locked[path]
         if (purl := f"pkg:npm/{quote(name)}@{entry['version']}") not in found:
-            notices = [file for file in sorted((modules.parent / path).iterdir()) if re.match(r"(un)?licen[cs]e|notice", file.name, re.I)]
+            notices = npm_notices(modules / NOTICE_FROM[name] if name in NOTICE_FROM else modules.parent / path)
             found[purl] = Component(name, entry["version"], purl, notices, entry.get("license", ""))
             pending += [(path, dependency) for dependency in entry.get("dependencies", {})]
     return [found[purl] for purl in sorted(found)]
@@ -137,8 +145,12 @@ def add_notices(folder: Path, components: list[Component]) -> None:
     shutil.copyfile(ROOT / "deploy/debian/copyright", folder / "bitvelocity.txt")
     for component in components:
         heading = f"{component.name} {component.version} {component.licence}".strip()
+        if component.name in NOTICE_FROM:
+            heading += f"\n\nThis package has no licence file. The following is that of {NOTICE_FROM[component.name]}, by the same authors."
         if not component.notices:
-            heading += f"\n\nThis package declares its licence but has no licence file. See https://www.npmjs.com/package/{component.name}"
+            if component.licence not in LICENCES_WITHOUT_NOTICE:
+                raise ArchiveError(f"{component.name} has no licence file: add it to NOTICE_FROM in tools/archive.py")
+            heading += "\n\nThis package is dedicated to the public domain, and requires no notice."
         with (folder / component.notice_name).open("ab") as file:
             file.write(b"\n\n".join([heading.encode(), *(notice.read_bytes() for notice in component.notices), b""]))
 

@@ -85,8 +85,18 @@ class package_test(unittest.TestCase):
     def test_the_manual_and_the_examples_can_be_used_where_they_lie(self) -> None:
         manual = self.folder / "bitvelocity-doc/usr/share/doc/bitvelocity"
         for page in [*(ROOT / "docs").rglob("*.md"), *ROOT.glob("*.md")]:
-            self.assertEqual((manual / page.relative_to(ROOT)).read_bytes(), page.read_bytes())
+            lines = zip(page.read_text().split("\n"), (manual / page.relative_to(ROOT)).read_text().split("\n"), strict=True)
+            for original, packaged in lines:
+                if not ("](" in original and "in the source)" in packaged):
+                    self.assertEqual(packaged, original)
         self.assertIn("canary", output_of(manual / "deploy/machines/roll", "--help"))
+
+    def test_the_links_of_the_manual_lead_to_packaged_files(self) -> None:
+        manual = self.unpacked / "doc"
+        links = [(page, link) for page in manual.rglob("*.md") for link in re.findall(r"\]\(([\w./-]+)(?:[#)]| \")", page.read_text())]
+        self.assertIn((manual / "docs/api/clients.md", "../../protocols/rpc/README.md"), links)
+        self.assertEqual([(page, link) for page, link in links if not (page.parent / link).exists()], [])
+        self.assertIn("`json_client.hpp` (`protocols/rpc/json_client.hpp` in the source)", (manual / "docs/api/clients.md").read_text())
 
     def test_the_archive_needs_only_glibc_from_the_system_also_through_a_link(self) -> None:
         (link := self.folder / "bv").symlink_to(self.unpacked / "bin/bv")
@@ -107,6 +117,8 @@ class package_test(unittest.TestCase):
             self.assertIn(f"{component['name']} {component['version']}", notice)
             if component["purl"].startswith("pkg:deb/"):
                 self.assertRegex(notice, "(?i)copyright|licen[cs]e")
+            elif component["licenses"] == [{"expression": "MIT"}]:
+                self.assertRegex(notice, r"Permission\s+is\s+hereby\s+granted", component["name"])
         self.assertIn("Permission is hereby granted", (self.unpacked / "licences/preact.txt").read_text())
 
     def test_the_checksums_cover_the_downloads_and_the_files_of_the_archive(self) -> None:

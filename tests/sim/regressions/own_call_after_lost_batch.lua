@@ -9,8 +9,11 @@ aggregate("ticket", {
 saga("ride", {
   input = {ticket = "text"},
   run = function(run, input)
-    run:call(to("ticket", input.ticket, {"pay"}), {attempts = 100})
-    run:call(to("ticket", input.ticket, {"use"}), {attempts = 100})
+    for number = 1, 16 do
+      local ticket = number .. "-" .. input.ticket
+      run:call(to("ticket", ticket, {"pay"}), {attempts = 100})
+      run:call(to("ticket", ticket, {"use"}), {attempts = 100})
+    end
   end,
 })
 

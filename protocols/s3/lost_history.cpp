@@ -51,7 +51,8 @@ std::optional<error> lost_history_watch::check(archive& backups, const std::stri
       error_kind::conflict, "backup_has_more_events",
       "a backup of another history has " + std::to_string(backup.events) +
           " events, more than this log. If the data was lost, stop all nodes and run `bv admin restore --from " + url +
-          "/" + backup.name + " --data-dir NEW_DATA`; otherwise move that backup out of the archive"};
+          "/" + backup.name + " --data-dir NEW_DATA`. If another cluster made it, give each its own " +
+          "[backup] url. Otherwise move that backup out of the archive"};
 }
 
 }  // namespace bv::s3

@@ -226,10 +226,10 @@ class backup_upload_service final : public edge::service {
   }
 
   /// A backup of an earlier epoch does not count: it can have events that a restore or a promotion has removed. One of
-  /// another log counts only if it precedes this process: after a disk loss, an empty log must not hide it at once.
+  /// another log counts only if this node may have lost that log: a backup of the empty one must not hide it at once.
   result<std::optional<stored_backup>> newest_since_restore(archive& backups) const {
     return backups.newest(clock_.now(), log_->epoch(), [this, policy = own_policy()](const stored_backup& backup) {
-      return backup.time >= created_at_ && is_of_another_log(backup, policy);
+      return is_of_another_log(backup, policy) && !(lost_history_.is_found() && backup.time < created_at_);
     });
   }
 
@@ -258,6 +258,7 @@ class backup_upload_service final : public edge::service {
   void back_up_if_still_due(const std::stop_token& stop) {
     const std::unique_lock only_upload(upload_mutex_, std::try_to_lock);
     if (!only_upload) return;
+    if (!current_schedule().is_failing()) check_history(stop);
     check_bucket(stop);  // the previous uploader may have made this backup
     const bool is_needed = continuous_state().needs_base;
     if (stop.stop_requested() || !current_schedule().is_due(clock_.now(), is_needed)) return;

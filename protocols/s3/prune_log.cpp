@@ -13,7 +13,8 @@ prune_listener logging_prune_listener(const edge::environment& environment) {
   };
   listener.on_another_log = [&environment](const stored_backup& newest) {
     const error reason{error_kind::conflict, "backup_target_shared",
-                       "give each cluster its own [backup] url, and delete the backups that nobody needs", newest.name};
+                       "another cluster uses this [backup] url and needs its own, or this node has lost its data",
+                       newest.name};
     environment.warn("retention keeps the backups of another log",
                      {{"code", reason.code}, {"reason", describe(reason)}});
   };

@@ -1,6 +1,8 @@
 #include "protocols/s3/retention.hpp"
 
 #include <algorithm>
+#include <set>
+#include <utility>
 
 namespace bv::s3 {
 
@@ -18,13 +20,17 @@ std::vector<std::string> expired_backups(const std::vector<stored_backup>& backu
   if (policy.keep == 0) return names;
   std::size_t complete_count = 0;
   std::uint64_t newest_events = 0;
+  // A log that has made a backup since this node's restore is still in use, and needs its earlier backups too.
+  std::set<std::pair<std::uint64_t, std::string>> other_logs;
+  for (const auto& backup : backups)
+    if (is_of_another_log(backup, policy)) other_logs.emplace(backup.epoch, backup.log_id);
   auto ordered = backups;
   std::ranges::stable_sort(ordered, {}, &stored_backup::epoch);
   for (auto backup = ordered.rbegin(); backup != ordered.rend(); ++backup) {
     const auto age = now - backup->until();
     if (backup->state == backup_state::incomplete && age > upload_abandoned_after) names.push_back(backup->name);
     if (backup->state != backup_state::complete || backup->time > now || backup->epoch > policy.epoch) continue;
-    if (is_of_another_log(*backup, policy)) continue;
+    if (other_logs.contains({backup->epoch, backup->log_id})) continue;
     if (++complete_count == 1) newest_events = backup->events;
     if (backup->extended_until && age < chain_abandoned_after && backup->name != policy.finished_chain) continue;
     if (complete_count > policy.keep && age >= policy.keep_days && backup->events <= newest_events)

@@ -266,6 +266,10 @@ class folder_archive_test(ArchiveCases, unittest.TestCase):
         self.assertEqual(warning["code"], "backup_target_shared")
         self.assertEqual([self.back_up(each, "--incremental")["folder"] for each in (node, other)], [second, others])
 
+    def test_the_first_backup_to_the_empty_url_starts_an_archive(self):
+        backup = self.back_up(self.node().start())
+        self.assertEqual([chain["url"] for chain in self.chains()], [backup["folder"]])
+
     def test_a_segment_brings_the_contracts_of_a_later_deployment(self):
         node = self.node().start()
         base = Path(self.back_up(node, "--incremental")["folder"])

@@ -267,6 +267,21 @@ class s3_backup_test(S3Cases, unittest.TestCase):
         released.set()
         eventually("the upload ends", lambda: not metrics_of(node)["bv_backup_running"], TIMEOUT_S)
         self.assertEqual((metrics_of(node)[COMPLETED], len(self.listed())), (1, 2))
+        later = self.node("later", BV_BACKUP_SCHEDULE=YEARLY).start()
+        eventually("a node that starts later makes its own", lambda: metrics_of(later)[COMPLETED] == 1, TIMEOUT_S)
+
+    def test_a_node_that_lost_its_data_takes_the_lost_backup_as_its_scheduled_one(self):
+        node = self.node().start()
+        for number in range(20):
+            self.add_mug(node, f"mug-{number}")
+        needed = self.upload(node)
+        node.kill()
+        shutil.rmtree(node.folder / "data")
+        node.settings["BV_BACKUP_SCHEDULE"] = YEARLY
+        node.start()
+        eventually("the node knows a backup", lambda: metrics_of(node)["bv_backup_last_size_bytes"], TIMEOUT_S)
+        self.assertIn("backup_has_more_events", warnings_of(node))
+        self.assertEqual(self.listed(), [needed["folder"]])
 
     @long_only
     def test_a_node_that_lost_the_leadership_discards_its_upload_if_the_new_leader_was_faster(self):

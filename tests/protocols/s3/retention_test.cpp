@@ -81,10 +81,12 @@ TEST_CASE("s3 retention: the backups of another log are neither deleted nor coun
   CHECK(expired_backups(backups, {.keep = 1, .log_id = "b"}, on_day(5)) == backup_names{"2", "1"});
 }
 
-TEST_CASE("s3 retention: a restored copy keeps what the original has backed up since the restore") {
+TEST_CASE("s3 retention: a restored copy deletes the original's backups only if that has made none since") {
   constexpr std::uint64_t day_2_ms = std::uint64_t{2} * 24 * 3'600'000;
   const std::vector backups{backup_of_log(1, "a"), backup_of_log(3, "a"), backup_of_log(4, "copy", day_2_ms)};
-  CHECK(expired_backups(backups, {.keep = 1, .epoch = day_2_ms, .log_id = "copy"}, on_day(4)) == backup_names{"1"});
+  const retention_policy of_copy{.keep = 1, .epoch = day_2_ms, .log_id = "copy"};
+  CHECK(expired_backups(backups, of_copy, on_day(4)).empty());
+  CHECK(expired_backups({backups.front(), backups.back()}, of_copy, on_day(4)) == backup_names{"1"});
   CHECK(is_of_another_log(backups.back(), {.log_id = "a"}));
 }
 

@@ -168,7 +168,8 @@ int run_backup_command(const backup_command_options& options) {
   const auto data_dir = data_dir_of(options.node);
   if (!data_dir) return give_up("backup", data_dir.error());
   std::error_code code;
-  const bool uploads = options.is_incremental || is_archive(options.to);
+  const bool uploads =
+      options.is_incremental || is_archive(options.to) || is_configured_archive(options.node, options.to);
   const auto to =
       is_s3_url(options.to) ? options.to : std::filesystem::absolute(options.to, code).lexically_normal().string();
   json::object arguments{{"to", to}};

@@ -311,6 +311,13 @@ bool is_archive(const std::string& location) {
   return names && std::ranges::any_of(*names, s3::is_backup_name);
 }
 
+bool is_configured_archive(const node_place& node, const std::string& folder) {
+  const auto loaded =
+      load_config(node.config_file, node.config_file.empty() ? s3_variables() : own_environment(), node.of);
+  std::error_code code;
+  return loaded && std::filesystem::equivalent(loaded->of<s3::settings>().url.folder, folder, code);
+}
+
 bool is_s3_url(const std::string& location) { return location.starts_with(s3::url_scheme); }
 
 result<storage::restore_plan> with_local_backup(const backup_source& source, storage::restore_options& options,

@@ -12,6 +12,8 @@ namespace bv::tools {
 bool is_s3_url(const std::string& location);
 /// Whether it is in S3, or is a directory that contains backups under their generated names.
 bool is_archive(const std::string& location);
+/// Whether the directory is the `[backup] url` of the config or the environment. It is then an archive even if it is empty.
+bool is_configured_archive(const node_place& node, const std::string& folder);
 
 struct backup_source {
   std::string from;  ///< a backup's directory, `ARCHIVE/NAME`, `ARCHIVE/latest` or an archive's directory

@@ -87,8 +87,9 @@ class package_test(unittest.TestCase):
         for page in [*(ROOT / "docs").rglob("*.md"), *ROOT.glob("*.md")]:
             lines = zip(page.read_text().split("\n"), (manual / page.relative_to(ROOT)).read_text().split("\n"), strict=True)
             for original, packaged in lines:
-                if not ("](" in original and "in the source)" in packaged):
-                    self.assertEqual(packaged, original)
+                if "in the source)" in packaged:
+                    original, packaged = (re.sub(r"\[|\]\([^)]*\)| \((`[^`]+` )?in the source\)", "", line) for line in (original, packaged))
+                self.assertEqual(packaged, original)
         self.assertIn("canary", output_of(manual / "deploy/machines/roll", "--help"))
 
     def test_the_links_of_the_manual_lead_to_packaged_files(self) -> None:

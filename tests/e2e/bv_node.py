@@ -21,6 +21,8 @@ os.environ["BV_RPC_LISTEN"] = "127.0.0.1:0"
 IS_SHORT = bool(os.environ.get("BV_SHORT"))
 # Set when the program under test was built without some application.
 IS_BARE = bool(os.environ.get("BV_BARE"))
+# Add these to an environment that inherits nothing else. Without them, a sanitizer reports what is suppressed.
+SANITIZER_OPTIONS = {name: value for name, value in os.environ.items() if name.endswith("SAN_OPTIONS")}
 START_TIMEOUT_S = 60
 STOP_TIMEOUT_S = 60
 REQUEST_TIMEOUT_S = 30

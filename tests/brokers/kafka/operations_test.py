@@ -6,7 +6,7 @@ import unittest
 from datetime import datetime, timezone
 from typing import Any
 
-from bv_node import Node, binary, eventually
+from bv_node import SANITIZER_OPTIONS, Node, binary, eventually
 from checked import Checked
 from kafka_case import KafkaCase, add_item_record, wait_for_problem
 from kafka_cluster import needs_mock
@@ -112,7 +112,7 @@ class OperationsTest(KafkaCase):
                                     (valid.replace(':any"', ':any", "cart:wrte"'), 0, "no command has the scope cart:wrte")):
             config.write_text(text)
             done = subprocess.run([binary(), "node", "--check", "--config", config], capture_output=True, text=True, timeout=60,
-                                  env={"AMQP_PASSWORD": "unused"})
+                                  env=SANITIZER_OPTIONS | {"AMQP_PASSWORD": "unused"})
             self.assertEqual((done.returncode, bool(done.stderr)), (code, bool(message)), done.stderr)
             self.assertIn(message, done.stderr)
 

@@ -7,7 +7,7 @@ import subprocess
 import unittest
 from pathlib import Path
 
-from bv_node import FIXTURE, START_TIMEOUT_S, Node, binary, eventually, long_only, suspend, temporary_folder
+from bv_node import FIXTURE, SANITIZER_OPTIONS, START_TIMEOUT_S, Node, binary, eventually, long_only, suspend, temporary_folder
 from cluster import admin
 from mock_s3 import ACCESS_KEY_ID, BUCKET, SECRET_ACCESS_KEY, MockS3
 from region_network import RegionNetwork
@@ -170,7 +170,7 @@ class region_mistakes_test(unittest.TestCase):
         self.addCleanup(storage.close)
         url = f"s3://{BUCKET}/shop"
         variables = {"BV_BACKUP_URL": url, "BV_BACKUP_ENDPOINT": storage.endpoint, "BV_BACKUP_KEEP": "3",
-                     "AWS_ACCESS_KEY_ID": ACCESS_KEY_ID, "AWS_SECRET_ACCESS_KEY": SECRET_ACCESS_KEY, "AWS_SESSION_TOKEN": ""}
+                     "AWS_ACCESS_KEY_ID": ACCESS_KEY_ID, "AWS_SECRET_ACCESS_KEY": SECRET_ACCESS_KEY, "AWS_SESSION_TOKEN": "", **SANITIZER_OPTIONS}
 
         def run_admin(*arguments):
             return subprocess.run([binary(), "admin", *arguments], env=variables, capture_output=True, text=True, timeout=120, check=True)

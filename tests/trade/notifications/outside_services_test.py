@@ -9,7 +9,7 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 from typing import Any
 
-from bv_node import FIXTURE, Node, binary, eventually, hosting, needs_apps, temporary_folder
+from bv_node import FIXTURE, SANITIZER_OPTIONS, Node, binary, eventually, hosting, needs_apps, temporary_folder
 from carts import add_item, cart_path
 from checked import Checked
 from receivers import MailServer, PushService
@@ -150,7 +150,8 @@ class outside_services_test(unittest.TestCase):
     def test_wrong_settings_are_rejected_without_repeating_a_password(self) -> None:
         for name, value in (("BV_OUTBOUND_PROXY", "http://me:hunter2@proxy.invalid:3128"), ("BV_OUTBOUND_PROXY", "https://proxy.invalid"),
                             ("BV_OUTBOUND_NO_PROXY", "10.0.0.0/8"), ("BV_MAIL_EHLO_NAME", "shop"), ("BV_CLUSTER_BIND", "127.0.0.1:9100")):
-            done = subprocess.run([binary(), "node", "--check"], env={name: value}, cwd=self.folder, capture_output=True, text=True, timeout=120)
+            done = subprocess.run([binary(), "node", "--check"], env=SANITIZER_OPTIONS | {name: value}, cwd=self.folder,
+                                  capture_output=True, text=True, timeout=120)
             self.assertEqual(done.returncode, 2, value)
             self.assertRegex(done.stderr, f"{name}.*(it must be|is not a)")
             self.assertNotIn("hunter2", done.stdout + done.stderr)

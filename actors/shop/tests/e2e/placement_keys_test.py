@@ -6,7 +6,7 @@ from contextlib import closing
 from pathlib import Path
 from urllib.parse import quote
 
-from bv_node import Node, binary, eventually, temporary_folder
+from bv_node import SANITIZER_OPTIONS, Node, binary, eventually, temporary_folder
 from cluster import Cluster
 
 JOB_LUA = """aggregate("p", {
@@ -89,7 +89,8 @@ class placement_keys_test(unittest.TestCase):
         folder = self.folder()
         for limit, is_valid in (("max = 40", True), ("max = 39", False), ('pattern = "[a-z0-9]+"', False), ('pattern = "[a-z0-9!=]+"', True)):
             (folder / "job.lua").write_text(JOB_LUA.replace("LIMIT", limit))
-            done = subprocess.run([binary(), "node", "--check"], cwd=folder, env={"BV_LUA_FILES": "job.lua"}, capture_output=True, text=True)
+            done = subprocess.run([binary(), "node", "--check"], cwd=folder, env=SANITIZER_OPTIONS | {"BV_LUA_FILES": "job.lua"},
+                                  capture_output=True, text=True)
             self.assertEqual((done.returncode == 0, "`placed` requires" in done.stderr), (is_valid, not is_valid), done.stderr)
 
     def test_a_chosen_key_needs_no_setting_and_survives_a_crash(self):

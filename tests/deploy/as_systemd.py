@@ -1,4 +1,5 @@
 """The part of systemd that a node meets: the words of its unit, and the socket on which it says how it stands."""
+import select
 import socket
 import subprocess
 import time
@@ -23,6 +24,11 @@ class NotifySocket:
 
     def close(self) -> None:
         self.socket.close()
+
+    def drain(self) -> None:
+        """Reads all waiting messages. Linux queues ten by default, and the node drops a message that finds the queue full."""
+        while select.select([self.socket], [], [], 0)[0]:
+            self.heard += self.socket.recv(4096).decode().splitlines()
 
     def wait_for(self, start: str, node: "subprocess.Popen[bytes]", times: int = 1) -> None:
         """Until so many lines have begun like this."""

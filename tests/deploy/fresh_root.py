@@ -88,6 +88,7 @@ def service(root: Path) -> Iterator[None]:
         yield
         subprocess.run([*as_user, *shlex.split(unit["ExecReload"])], env=ENVIRONMENT, check=True, stdout=subprocess.DEVNULL)
         told.wait_for("WATCHDOG=1", node, told.heard.count("WATCHDOG=1") + 2)
+        told.drain()
         node.terminate()
         told.wait_for("STOPPING=1", node)
     else:

@@ -58,6 +58,7 @@ class service_test(unittest.TestCase):
         config.write_text(config.read_text() + "mistake = 1\n")
         self.assertEqual(subprocess.run(reload, capture_output=True, timeout=60).returncode, 2)
 
+        told.drain()
         node.process.terminate()
         told.wait_for("STOPPING=1", node.process)
         self.assertEqual(node.process.wait(60), 0)

@@ -131,7 +131,7 @@ class clients_test(unittest.TestCase):
         cluster = Cluster(self.folder, shards=3, settings=hosting("devices") | {"BV_CLUSTER_COPIES": "replicas", "BV_CLUSTER_REPLICAS": 1})
         self.addCleanup(cluster.close)
         for node in cluster.nodes.values():
-            node.settings["BV_NODE_SAMPLE_DATA"] = "false"
+            node.settings.update(BV_NODE_SAMPLE_DATA="false", EARLY_TSAN_SYMBOLS="1")  # tools/sanitizers/early_symbols.cpp
             node.spawn()
         for node in cluster.nodes.values():
             node.wait_until_ready()
